@@ -43,7 +43,8 @@ internal static class ProblemRemedies
     public static Sentence CheckReturnPath(string node) =>
         $"Check the routes, gateway, MTU and packet loss between {node} or its real servers and the clients. A SYN flood looks the same.";
 
-    public static Sentence EqualRoutes => $"Compare the output of \"ip route\" on the nodes, and correct the route that is wrong or missing.";
+    public static Sentence EqualRoutes =>
+        $"Compare the output of \"ip route\" on the nodes, and correct the route that is wrong or missing.";
 
     public static Sentence CheckOwner(string node) =>
         $"Check the service, firewall, routes and switch port of {node}, or move the group. If ping is blocked on purpose, set "

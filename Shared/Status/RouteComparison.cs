@@ -29,7 +29,8 @@ public static class RouteComparison
         foreach (var (peer, route, own) in Pairs(view, group, node))
         {
             if (peer == owner && own is [{ Gateway: { } gateway }, ..] && own[0].Network == route.Network && IsOnLink(route.Gateway)
-                && !view.ReportOf(owner)!.Routes!.Any(its => its.Network == route.Network && own.Exists(one => one.Gateway == its.Gateway)))
+                && !view.ReportOf(owner)!.Routes!.Any(its =>
+                    its.Network == route.Network && own.Exists(one => one.Gateway == its.Gateway)))
                 return (peer, route, gateway);
         }
 
@@ -40,7 +41,8 @@ public static class RouteComparison
     }
 
     /// <summary>Each route that a peer needs, with the node's best routes to that network.</summary>
-    private static IEnumerable<(string Peer, RouteReport Route, List<RouteReport> Own)> Pairs(ClusterView view, GroupView group, string node)
+    private static IEnumerable<(string Peer, RouteReport Route, List<RouteReport> Own)> Pairs(ClusterView view, GroupView group,
+        string node)
     {
         if (view.ReportOf(node)?.Routes is not { } own || !ClusterJudge.MayRun(view.Status.Topology, group.Declared, node))
             return [];
@@ -57,7 +59,8 @@ public static class RouteComparison
 
     private static List<RouteReport> Best(IReadOnlyList<RouteReport> routes, IPNetwork network) =>
     [
-        .. routes.Where(route => Parse(route) is { } wide && wide.PrefixLength <= network.PrefixLength && wide.Contains(network.BaseAddress))
+        .. routes.Where(route =>
+            Parse(route) is { } wide && wide.PrefixLength <= network.PrefixLength && wide.Contains(network.BaseAddress))
             .GroupBy(route => Parse(route)!.Value.PrefixLength).MaxBy(alike => alike.Key)?.Where(route => !route.Blocks) ?? [],
     ];
 

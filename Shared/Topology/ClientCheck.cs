@@ -16,7 +16,9 @@ public sealed record ClientCheck(Group Group, VirtualService? Service, HealthChe
     /// <value>0: it has none.</value>
     public int Port => Check.Port ?? (Service is { Port: > 0 } ? Service.Port : CheckServices.Port(Check.Service));
 
-    /// <value>A health path is asked every second, unless its check sets an interval. The front page may be costly or rate-limited.</value>
+    /// <value>
+    /// A health path is asked every second, unless its check sets an interval. The front page may be costly or rate-limited.
+    /// </value>
     public TimeSpan Interval => TimeSpan.FromMilliseconds(
         AsksHealthPath(Check) && Check.IntervalMs == new HealthCheck().IntervalMs ? 1_000 : Math.Max(1_000, Check.IntervalMs));
 

@@ -53,7 +53,8 @@ public static partial class DefaultClientChecks
         GroupConditions.Of(group).OfType<PortCondition>().Where(condition => !condition.Reverse);
 
     private static HealthCheck? CheckOf(Group group, ClusterTopology topology) =>
-        Conditions(group).FirstOrDefault(one => IsOwn(one.Address, topology)) is { } condition && ClientCheck.VipOf(group, address: null) is { }
+        Conditions(group).FirstOrDefault(one => IsOwn(one.Address, topology)) is { } condition
+            && ClientCheck.VipOf(group, address: null) is { }
             ? CheckOf(condition)
             : PortOf(group) is { } port ? Connect with { Port = port } : null;
 

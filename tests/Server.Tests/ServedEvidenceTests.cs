@@ -35,7 +35,8 @@ public sealed class ServedEvidenceTests
     [InlineData(TestFailure.Refused, false, "partly-served", null, null)]
     [InlineData(TestFailure.NoAnswer, false, null, null, null)]
     [InlineData(TestFailure.Error, false, "partly-served", "partly-served", "partly-served")]
-    public void A_failed_check_is_weighed_against_what_clients_get(TestFailure how, bool worked, string? idle, string? small, string? pages)
+    public void A_failed_check_is_weighed_against_what_clients_get(TestFailure how, bool worked, string? idle, string? small,
+        string? pages)
     {
         var failed = Check with { State = Failed, Failure = how, Worked = worked, Detail = "it fails" };
         Assert.Equal([idle, idle, small, pages], new[] { null, Small with { Port = 443 }, Small, Small with { Delivers = true } }
@@ -57,7 +58,8 @@ public sealed class ServedEvidenceTests
         var office = Default with { Network = "10.0.0.0/8" };
         Assert.Equal("lb2 has no route to 0.0.0.0/0, unlike lb1. It cannot answer clients there.", Problem([Default], []));
         Assert.StartsWith("lb1 has no route", Problem([], [Default]), StringComparison.Ordinal);
-        Assert.Equal("lb2 routes 0.0.0.0/0 via 192.0.2.9, but lb1 via 192.0.2.1.", Problem([Default], [Default with { Gateway = "192.0.2.9" }]));
+        Assert.Equal("lb2 routes 0.0.0.0/0 via 192.0.2.9, but lb1 via 192.0.2.1.",
+            Problem([Default], [Default with { Gateway = "192.0.2.9" }]));
         Assert.NotNull(Problem([Default, office], [Default, new(office.Network, null) { Blocks = true }]));
         Assert.Null(Problem([Default, office], [Default]));
         Assert.Null(Problem([office with { IsNeeded = false }, Default with { Network = "::/0" }], []));
@@ -69,5 +71,6 @@ public sealed class ServedEvidenceTests
     }
 
     private static ClusterView View(VipObservation seen, TrafficReport? traffic = null) => ClusterView.Of(Pictures.Healthy(Checked, "lb1")
-        .With("lb1", r => r.Serving() with { Traffic = traffic is null ? null : [traffic] }).With("lb2", r => r with { Observations = [seen] }));
+        .With("lb1", r => r.Serving() with { Traffic = traffic is null ? null : [traffic] })
+            .With("lb2", r => r with { Observations = [seen] }));
 }

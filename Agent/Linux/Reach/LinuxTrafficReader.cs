@@ -123,7 +123,8 @@ public sealed class LinuxTrafficReader : ITrafficReader
         foreach (var attribute in message.Attributes(sizeof(SocketMessage.Answer)))
         {
             if (attribute.Type == Info && attribute.Value.Length >= AcknowledgedAt + sizeof(ulong))
-                (retransmits, acknowledged) = (attribute.Value[RetransmitsAt], MemoryMarshal.Read<ulong>(attribute.Value[AcknowledgedAt..]));
+                (retransmits, acknowledged) =
+                    (attribute.Value[RetransmitsAt], MemoryMarshal.Read<ulong>(attribute.Value[AcknowledgedAt..]));
         }
 
         var progress = socket.State == SynReceived ? ConnectionProgress.HalfOpen

@@ -15,10 +15,10 @@ public sealed class ActiveActiveRecipe : LvsRecipe
     {
         var pair = base.AddService(answers, cluster);
         var resources = pair.Groups[0].Resources.Select(resource => resource is IpResource vip ? RoutedVipRecipe.Routed(vip) : resource);
+        var clones = resources.Select(resource => resource with { OnEveryMember = true });
         return pair with
         {
-            Groups =
-                [pair.Groups[0] with { Resources = [.. resources.Select(r => r with { OnEveryMember = true })], MoveWhenNotServed = null }],
+            Groups = [pair.Groups[0] with { Resources = [.. clones], MoveWhenNotServed = null }],
             VirtualServices = [pair.VirtualServices[0] with { Scheduler = "mh", SchedulerFlags = ["mh-fallback", "mh-port"] }],
         };
     }

@@ -9,7 +9,8 @@ public sealed class VirtualMacRecipe : Recipe
 
     public override string Key => "VirtualMac";
 
-    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip, RecipeField.Interface, Mac, TestedPort];
+    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) =>
+        [RecipeField.Vip, RecipeField.Interface, Mac, TestedPort];
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster)
     {

@@ -6,7 +6,9 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
-/// <summary>This node's routes, and which of them lead to clients. No observer on the VIP's own link can see that one is missing.</summary>
+/// <summary>
+/// This node's routes, and which of them lead to clients. No observer on the VIP's own link can see that one is missing.
+/// </summary>
 internal sealed class ClientRoutes
 {
     private const int MostRoutes = 128;
@@ -22,7 +24,7 @@ internal sealed class ClientRoutes
     private List<string> _moving = [];
 
     /// <value>Null: they are unknown.</value>
-    public IReadOnlyList<RouteReport>? Reports => _routes?.ConvertAll(route => new RouteReport($"{route.Network}", route.Gateway?.ToString())
+    public List<RouteReport>? Reports => _routes?.ConvertAll(route => new RouteReport($"{route.Network}", route.Gateway?.ToString())
     {
         Blocks = route.Blocks,
         IsNeeded = !route.Blocks && (route.Network.PrefixLength == 0 || _used.Contains(route.Network)) && !MovesWithGroup(route),
@@ -40,8 +42,10 @@ internal sealed class ClientRoutes
     public void Update(IReadOnlyList<HostRoute>? routes, IReadOnlySet<IPAddress> held, Instant now)
     {
         // A route that blocks one host is a ban, and one without a gateway is a VIP's or a container's.
-        _routes = routes?.Where(route => (route.Gateway is not null || !IsHost(route.Network)) && !route.Network.BaseAddress.IsIPv6LinkLocal)
-            .Distinct().OrderBy(route => (-route.Network.PrefixLength, route.Blocks)).ToList() is { Count: <= MostRoutes } few ? few : null;
+        _routes = routes?.Where(route =>
+            (route.Gateway is not null || !IsHost(route.Network)) && !route.Network.BaseAddress.IsIPv6LinkLocal)
+            .Distinct().OrderBy(route => (-route.Network.PrefixLength, route.Blocks)).ToList() is { Count: <= MostRoutes } few
+                ? few : null;
         _used.RemoveWhere(network => _routes?.Exists(route => route.Network == network) == false);
         foreach (var (vip, _) in _byVip.Where(one => !held.Contains(one.Key) || (now - one.Value.At > Recent && !IsLost(one.Key))))
             _byVip.Remove(vip);
@@ -62,7 +66,8 @@ internal sealed class ClientRoutes
     }
 
     public bool IsLost(IPAddress vip) =>
-        _routes is not null && _byVip.TryGetValue(vip, out var known) && known.Clients.All(client => Find(client) is not { Blocks: false });
+        _routes is not null && _byVip.TryGetValue(vip, out var known)
+            && known.Clients.All(client => Find(client) is not { Blocks: false });
 
     public void Forget(IPAddress vip) => _byVip.Remove(vip);
 

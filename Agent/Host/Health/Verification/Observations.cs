@@ -69,7 +69,8 @@ internal sealed class Observations(TimeProvider time)
             LinkSilent = isSilent,
 
             // Many firewalls limit the rate of ping. A bad cable loses ARP too.
-            Lossy = record == vip.Echo && vip.Neighbour.State is not null ? vip.Neighbour.IsLossy : record.IsLossy || vip.Neighbour.IsLossy,
+            Lossy = record == vip.Echo && vip.Neighbour.State is not null
+                ? vip.Neighbour.IsLossy : record.IsLossy || vip.Neighbour.IsLossy,
             OnLink = record.OnLink,
         })));
     }

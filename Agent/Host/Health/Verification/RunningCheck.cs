@@ -41,7 +41,8 @@ internal sealed class RunningCheck
         // IPVS also balances the connections that its own host opens, and a standby director keeps its table.
         var hasTable = balanced.Count > 0 && roles.Contains(NodeRole.Director);
         Target = TargetOf(check, topology, hasTable);
-        Record = new($"{check.Address} check {Service} {Target.Protocol} {check.Port} {Convert.ToHexString(hash, 0, 4)}", ClientTest.Check);
+        Record = new($"{check.Address} check {Service} {Target.Protocol} {check.Port} {Convert.ToHexString(hash, 0, 4)}",
+            ClientTest.Check);
         if (hasTable && Target is not
             { Check.Type: CheckType.Connect, Protocol: IpvsProtocol.Tcp, Server.AddressFamily: AddressFamily.InterNetwork })
             Obstacle = $"its own IPVS table would take the connection";

@@ -7,7 +7,9 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
-/// <summary>Before an owner yields a group: would a standby do better? A move cannot help with a fault behind both. For one thread.</summary>
+/// <summary>
+/// Before an owner yields a group: would a standby do better? A move cannot help with a fault behind both. For one thread.
+/// </summary>
 internal sealed class StandbyTest
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
@@ -43,7 +45,8 @@ internal sealed class StandbyTest
         if (standby.Addresses.FirstOrDefault(one => IPAddress.TryParse(one.Address, out _))?.Address is not { } address)
             return false;
         var host = check.Check.VirtualHost ?? (check.Address.Contains(':', StringComparison.Ordinal) ? null : check.Address);
-        var target = RunningCheck.TargetOf(check with { Check = check.Check with { Address = address, VirtualHost = host } }, topology, false);
+        var target =
+            RunningCheck.TargetOf(check with { Check = check.Check with { Address = address, VirtualHost = host } }, topology, false);
         return CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, end).GetAwaiter().GetResult()
             is { Ok: false, Failure: TestFailure.Error or TestFailure.NoAnswer };
     }

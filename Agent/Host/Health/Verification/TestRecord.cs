@@ -49,6 +49,8 @@ internal sealed class TestRecord(string key, ClientTest test)
     /// <value>Of the last attempt; null: there was none over this path.</value>
     public TestResult? Last { get; private set; }
 
+    public bool WasAnswered => Last is { Failure: null };
+
     /// <value>When that attempt began.</value>
     public Instant AskedAt { get; private set; } = Instant.Past;
 

@@ -73,7 +73,7 @@ internal sealed class TestedVip(string text)
         PathReadAt = Instant.Past;
         foreach (var record in Records)
             record.Wake(now);
-        if (!Leads && (Neighbour.IsMissing || Echo is not { Last: not null, IsMissing: false }))
+        if (!Leads && (Neighbour.IsMissing || !Echo.WasAnswered))
             TurnAt = null;
     }
 

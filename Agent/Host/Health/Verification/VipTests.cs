@@ -56,7 +56,8 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
         var began = clock();
         foreach (var vip in Vips)
             vip.Follow(ownerOf(vip.Group), began);
-        List<TestedVip> read = [.. Vips.Where(vip => !vip.AwaitsStart).OrderBy(vip => (!vip.HasEntry, vip.PathReadAt.Ticks)).Take(MostPaths)];
+        List<TestedVip> read =
+            [.. Vips.Where(vip => !vip.AwaitsStart).OrderBy(vip => (!vip.HasEntry, vip.PathReadAt.Ticks)).Take(MostPaths)];
         foreach (var (vip, path) in read.Zip(client.PathsTo(read.ConvertAll(vip => vip.Address))))
             Visit(vip, path, began);
         var turns = _turns.Next([.. Vips.Where(vip => !vip.AwaitsStart && vip.PathReadAt != Instant.Past && NeedsTurns(vip))], began);
@@ -71,7 +72,7 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
                 else if (record == vip.Neighbour && turns.Contains(vip))
                     questions.Add((new(vip.Address, vip.Path!, IsEcho: false), vip, record));
                 else if (record == vip.Echo && questions.Count < MostPings && IsPingDue(vip, turns.Contains(vip), began))
-                    questions.Add((new(vip.Address, vip.Path!, IsEcho: true) { Confirms = record.Last is { Failure: null } }, vip, record));
+                    questions.Add((new(vip.Address, vip.Path!, IsEcho: true) { Confirms = record.WasAnswered }, vip, record));
             }
         }
 
@@ -80,7 +81,8 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
             _links = _links.Where(link => Vips.Any(vip => vip.Link == link.Value)).ToDictionary(); // interfaces come and go
     }
 
-    private static bool NeedsTurns(TestedVip vip) => vip.Path is { IsLocal: false, IsRouted: false, Link: { NoArp: false, Carrier: true } };
+    private static bool NeedsTurns(TestedVip vip) =>
+        vip.Path is { IsLocal: false, IsRouted: false, Link: { NoArp: false, Carrier: true } };
 
     /// <summary>Without answers the kernel's neighbour entry expires, so a ping that keeps failing costs ARP requests.</summary>
     private bool IsPingDue(TestedVip vip, bool hasTurn, Instant now) => vip.Echo.IsDue(now, PingInterval, PingRetry, Grace)
