@@ -67,10 +67,13 @@ internal sealed record TruthSite(string Name, int Nodes, Func<TruthCluster, Clus
     {
         cluster.Command(1, $"init {flags}");
         cluster.Start(1);
-        cluster.WaitForStatus(1, "DOWN");
+        Wait.Until(() => cluster.Ask(1, "status").Contains("DOWN", StringComparison.Ordinal), cluster.Logs, pauseMs: 200);
         for (var host = 2; host <= cluster.Site.Nodes; host++)
         {
-            cluster.Command(host, $"join < {cluster.StateOf(1)}/standalone/join-secret");
+            // On a busy machine the first node can answer too late. Nothing is changed then.
+            var said = "";
+            Wait.Until(() => !(said = cluster.Command(host, $"join < {cluster.StateOf(1)}/standalone/join-secret", exitCode: null))
+                .Contains("there is no answer", StringComparison.Ordinal), () => said);
             cluster.Start(host);
         }
 
