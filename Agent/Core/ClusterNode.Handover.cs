@@ -57,7 +57,11 @@ public sealed partial class ClusterNode
         {
             var peer = _peers[other];
             peers.Add(new PeerHandover(_cluster.Name(other), buffer[..HeartbeatCodec.Encode(peer.Last!, Roster, buffer)], peer.ReceivedAt,
-                peer.EchoedSentAt));
+                peer.EchoedSentAt)
+            {
+                PathsIn = peer.Paths.Fresh(_step.Now, _cluster.Deadtime),
+                PathsOut = peer.Paths.ReceivedByPeer,
+            });
         }
 
         return peers;
@@ -76,8 +80,10 @@ public sealed partial class ClusterNode
         var excused = LeaseEnd > _step.Now ? _step.Now - (_cluster.Deadtime / 2) : Instant.Past;
         foreach (var peer in handover.Peers)
         {
-            if (HeartbeatCodec.Decode(peer.Packet, Roster, out _) is { } last)
-                _peers[last.Sender].Resume(last, peer.ReceivedAt, Instant.Max(peer.EchoedSentAt, excused));
+            if (HeartbeatCodec.Decode(peer.Packet, Roster, out _) is not { } last)
+                continue;
+            _peers[last.Sender].Resume(last, peer.ReceivedAt, Instant.Max(peer.EchoedSentAt, excused));
+            _peers[last.Sender].Paths.Resume(peer, last);
         }
 
         _peers.Sent.Inherit(handover.LongestLeaseEnd);

@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
@@ -17,12 +19,14 @@ namespace ClusterPortal.Server.Trials;
 /// gives the revision to more nodes.
 /// </summary>
 public sealed class TrialService(TopologyService topologies, RevisionStore revisions, OperationStore operations, ClusterTurns turns,
-    OperationRunner runner, LiveClusters live, ClusterLoader loader, TimeProvider time) : IResumable
+    OperationRunner runner, LiveClusters live, ClusterLoader loader, AgentCommands agents, TimeProvider time) : IResumable
 {
     /// <summary>The author of a rollback.</summary>
     private const string Portal = "portal";
 
     private static readonly TimeSpan LongestWaitForTurn = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(10);
 
     public string Kind => OperationKind.Apply;
 
@@ -151,6 +155,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
             var (picture, now) = (Picture(run), time.GetUtcNow());
             var step = picture.Cluster.Revision == baseline.Revision
                 ? rollout.Next(ClusterView.Of(picture, now), trial.Released, now) : null;
+            if (step is RolloutStep.Release { Nodes: null } && await TestNewServersAsync(run, baseline) is { } harm)
+                step = new RolloutStep.RollBack(harm);
             Tell(run, trial.Released, step);
             if (step is RolloutStep.RollBack rollBack)
                 return rollBack.Harm;
@@ -207,7 +213,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
     /// <summary>Commits what was before as a new revision, for everybody at once. As long as the database is away it is tried again.</summary>
     private async Task TakeBackAsync(OperationRun run, TrialBaseline baseline, Sentence harm)
     {
-        run.Tell(o => o with { Error = Sentence.Text($"Rolled back: {harm}."), MayCancel = false });
+        var said = harm.ToString().EndsWith('.') ? (Sentence)$"Rolled back: {harm}" : $"Rolled back: {harm}.";
+        run.Tell(o => o with { Error = Sentence.Text(said), MayCancel = false });
         while (live.Find(run.ClusterId)?.Head is { } head && head.Revision.Number == baseline.Revision)
         {
             try
@@ -223,6 +230,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                     throw new OperationFailedException(
                         $"Revision {baseline.Revision} caused a failure ({harm}) and could not be rolled back: {error.Message}");
                 TellRolledBack(run, baseline, saved.Value!.Number);
+                await MoveBackAsync(run, baseline, saved.Value.Number);
                 return;
             }
             catch (Exception e) when (Database.IsAway(e))
@@ -232,6 +240,38 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         }
     }
 
-    private ClusterStatus Picture(OperationRun run) =>
-        live.Find(run.ClusterId)?.Snapshots.Now ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
+    private async Task<Sentence?> TestNewServersAsync(OperationRun run, TrialBaseline baseline)
+    {
+        var failures = await new NewServerReview(new HubChannel(ClusterOf(run), agents), ClusterView.Of(Picture(run)))
+            .FailuresAsync(baseline.NewServers, run.Ending);
+        run.Find(failures.Where(failure => !failure.IsHarm).Select(failure => failure.Text));
+        return failures.FirstOrDefault(failure => failure.IsHarm).Text;
+    }
+
+    /// <summary>Nothing interrupts this, because a pin would stay behind.</summary>
+    private async Task MoveBackAsync(OperationRun run, TrialBaseline baseline, long revision)
+    {
+        if (baseline.Owners is not { } owners)
+            return;
+        var back = new PlacementReturn(owners, revision) { IsCancellation = run.CancelledBy is not null };
+        for (var began = time.GetTimestamp(); ; await Task.Delay(Rollout.LookEvery, time, CancellationToken.None))
+        {
+            var view = ClusterView.Of(Picture(run));
+            foreach (var command in back.Next(view, time.GetElapsedTime(began)))
+            {
+                if (ActionPlanner.CoordinatorOf(view) is { } coordinator)
+                    await agents.AskAsync(run.ClusterId, coordinator, command, LongestAnswer, CancellationToken.None);
+            }
+
+            if (back.IsOver)
+                break;
+        }
+
+        run.Find(back.Findings);
+    }
+
+    private ClusterStatus Picture(OperationRun run) => ClusterOf(run).Snapshots.Now;
+
+    private LiveCluster ClusterOf(OperationRun run) =>
+        live.Find(run.ClusterId) ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
 }

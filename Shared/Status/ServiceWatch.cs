@@ -19,7 +19,6 @@ public sealed class ServiceWatch
     private const int MostReasons = 5;
 
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LongestTest = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LongestRepair = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(15);
 
@@ -29,6 +28,8 @@ public sealed class ServiceWatch
     private readonly HashSet<(string Kind, string Subject)> _expected;
     private readonly HashSet<string> _known;
     private readonly HashSet<(string Node, string Group)> _failed = [];
+    private AnswerWatch? _answers;
+    private MissingAnswer? _missing;
     private int _relapses;
     private TimeSpan _heardAt;
     private TimeSpan? _wellSince;
@@ -49,14 +50,15 @@ public sealed class ServiceWatch
     public bool IsRepair { get; init; }
 
     /// <value>False: the change has nothing to lose.</value>
-    public bool IsNeeded =>
-        _expected.Count > 0 && _plan.Changes.Any(change => change.Pointer.Split('/') is not [_, "description" or "alerts", ..]);
+    public bool IsNeeded => _plan.Changes.Select(change => change.Pointer.Split('/')).Any(path =>
+        path is [_, "groups", _, "resources", _, "address"] || (_expected.Count > 0 && path is not [_, "description" or "alerts", ..]));
 
     /// <summary>The problems that have appeared since the change, causes first.</summary>
     public IEnumerable<string> Reasons(ClusterView now)
     {
         ArgumentNullException.ThrowIfNull(now);
-        return New(now).Where(problem => problem.Severity > ProblemSeverity.Info).Take(MostReasons).Select(problem => problem.Message);
+        return New(now).Where(problem => problem.Severity > ProblemSeverity.Info).Take(MostReasons).Select(problem => problem.Message)
+            .Concat(_missing is { IsLost: true } ? [_missing.Text.ToString()] : []);
     }
 
     /// <summary>Null: look again.</summary>
@@ -70,13 +72,14 @@ public sealed class ServiceWatch
             return age - _heardAt > LongestSilence ? ServiceResult.Unknown : null;
         _heardAt = age;
         var down = now.Groups.Where(group => group.IsWanted && IsDown(group)).ToList();
-        var isWell = down is [] && !New(now).Any(IsLoss);
+        _missing = (_answers ??= AnswersUnder(now.Status.Topology)).Look(now, age);
+        var isWell = down is [] && !New(now).Any(IsLoss) && _missing is not { IsLost: true };
         _failed.UnionWith(now.Groups.SelectMany(g => g.Reports).Where(HasFailed).Select(on => (on.Node, on.Report.Group)));
         if (_wellSince is not null && down.Exists(group => _failed.Any(one => one.Group == group.Name)) && ++_relapses > 1)
             return ServiceResult.Lost; // it starts, and dies again and again
         _wellSince = isWell ? _wellSince ?? age : null;
         _stuckSince = isWell || IsBusy(now, down) ? null : _stuckSince ?? age;
-        return age - _wellSince >= SettlingTimes.Quiet(now.Status.Topology, _plan) && IsAnswered(now, age - _wellSince)
+        return age - _wellSince >= SettlingTimes.Quiet(now.Status.Topology, _plan) && _missing is null
             ? ServiceResult.Confirmed
             : age - _stuckSince >= (IsRepair ? LongestRepair : SettlingTimes.Grace(now.Status.Topology, _plan, down)) ? ServiceResult.Lost
             : null;
@@ -98,10 +101,15 @@ public sealed class ServiceWatch
         .Where(resource => resource is not DirectorResource && !GroupConditions.IsStoredScript(resource))
         .Select(resource => resource is IpResource vip ? (ImpactKind.Vip, vip.Address) : (ImpactKind.Resource, resource.Name));
 
-    /// <summary>Each client test that has worked has passed again since everything runs, or the time for that is over.</summary>
-    private bool IsAnswered(ClusterView now, TimeSpan? wellFor) => !SettlingTimes.NeedsAnswers(_plan) || wellFor > LongestTest
-        || !now.Observers.Any(report => (report.Observations ?? []).Any(seen =>
-            seen is { State: ObservationState.Pending, Worked: true } || report.At - seen.AnsweredAt > wellFor));
+    /// <summary>A stop that the plan announces may be that of the program behind a VIP.</summary>
+    private AnswerWatch AnswersUnder(ClusterTopology after)
+    {
+        var stops = _plan.Impacts.Where(impact => impact.Effect == ImpactEffect.Stop).ToList();
+        var expected = ExpectedAnswer.Of(_before, after).Where(one => !stops.Exists(stop =>
+            stop.Subject == one.Address || stop.Subject == one.Service || (stop.Kind == ImpactKind.Resource && stop.Group == one.Group)));
+        var isAffected = IsRepair || SettlingTimes.NeedsAnswers(_plan);
+        return new([.. expected], _ => isAffected);
+    }
 
     private bool IsDown(GroupView group) => PartsOf(group.Enabled.Resources).Except(Running(group)).Any(_expected.Contains);
 

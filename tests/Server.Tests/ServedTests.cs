@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Editing;
-using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -36,7 +35,7 @@ public sealed class ServedTests
     }
 
     [Fact]
-    public void Lost_ping_with_working_ARP_is_a_warning_and_rolls_back_only_a_change_of_that_VIP()
+    public void Lost_ping_with_working_ARP_is_a_warning()
     {
         var arp = Echo(Answered) with { Test = ClientTest.Neighbour };
         var status = Seen(("lb2", Lost), ("lb2", arp));
@@ -44,14 +43,6 @@ public sealed class ServedTests
         Assert.Equal(("partly-served:vip", ProblemSeverity.Warning), (problem.Key, problem.Severity));
         Assert.All(ClusterView.Of(status).Clients, one => Assert.Equal(ServedState.Unverified, one.State));
         Assert.Equal("not-served", Word(Seen(("lb2", Lost), ("lb2", arp), ("lb2", Lost with { Test = ClientTest.Check }))));
-
-        var resources = Plain.Groups[0].Resources.Select(r => r is IpResource ip ? ip with { PrefixLength = 25 } : r);
-        var altered = Plain with { Groups = [Plain.Groups[0] with { Resources = [.. resources] }] };
-        Assert.Equal((null, FindingKind.Suspect, null), (Harm(Healthy, Plain), Harm(Healthy, altered), Harm(status, altered)));
-
-        FindingKind? Harm(ClusterStatus before, ClusterTopology after) =>
-            TrialJudge.Of(TrialBaseline.Of(before, Plain, after, revision: 1),
-            ClusterView.Of(status), new HashSet<string> { "lb1" }, isLast: true, TimeSpan.Zero)?.Kind;
     }
 
     [Fact]
@@ -186,15 +177,6 @@ public sealed class ServedTests
         string? Wait(int seconds, VipObservation seen) => move.WaitsFor(Pictures.Healthy(Plain, "lb2").With("lb2", r => r.Serving())
             .With("web1", r => r with { Observations = [seen] }) with
         { At = Pictures.Now.AddSeconds(seconds) })?.ToString();
-    }
-
-    [Fact]
-    public void A_rollout_waits_while_answers_are_missing_and_takes_not_served_for_harm()
-    {
-        var baseline = TrialBaseline.Of(Seen(("lb2", Echo(Answered))), Plain, Plain, revision: 1);
-        Assert.Equal([null, null, FindingKind.Pending, FindingKind.Suspect],
-            new[] { Echo(Answered), Lost with { Worked = false }, Echo(Pending), Lost }.Select(seen => TrialJudge.Of(
-                baseline, ClusterView.Of(Seen(("lb2", seen))), new HashSet<string> { "lb1" }, isLast: true, TimeSpan.Zero)?.Kind));
     }
 
     [Fact]

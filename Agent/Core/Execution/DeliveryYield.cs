@@ -90,7 +90,7 @@ public sealed class DeliveryYield
             _yields = false;
             _testSeesFault |= fact.State == DeliveryState.Unable;
             if (fact.State == DeliveryState.Unable)
-                return Report(fact.Reason, isLastResort: true)! with { Name = ConditionReport.StandbyTest };
+                return Report(fact.Reason, !fact.IsGuess || _failure is not null)! with { Name = ConditionReport.StandbyTest };
             // A test may also fail now and then beside a fault that it cannot see, so this counts as a retry too.
             if (fact.State == DeliveryState.Able && _testSeesFault && HasRetries)
                 _failure = null;

@@ -47,7 +47,14 @@ public sealed record NodeHandover
 /// <param name="Packet">The last heartbeat accepted, as on the wire.</param>
 /// <param name="EchoedSentAt">When this node sent the latest packet that the peer has echoed.</param>
 public sealed record PeerHandover(
-    string Node, byte[] Packet, [property: JsonPropertyName("heardAt")] Instant ReceivedAt, Instant EchoedSentAt);
+    string Node, byte[] Packet, [property: JsonPropertyName("heardAt")] Instant ReceivedAt, Instant EchoedSentAt)
+{
+    /// <value>Bit i: the peer's packets arrive on path i. 0 from 0.4.0 and earlier.</value>
+    public byte PathsIn { get; init; }
+
+    /// <value>Bit i: the peer receives this node's packets on path i.</value>
+    public byte PathsOut { get; init; }
+}
 
 /// <summary>A group that is started, or idle with its failures.</summary>
 public sealed record GroupHandover(string Group, GroupState State, uint Attempt, ulong ObeyedTerm,

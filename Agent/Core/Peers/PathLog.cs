@@ -35,6 +35,17 @@ internal sealed class PathLog
         return true;
     }
 
+    /// <summary>After a restart in place, both ends would otherwise report every path as down until the next heartbeats.</summary>
+    public void Resume(PeerHandover handover, Heartbeat last)
+    {
+        ReceivedByPeer = handover.PathsOut;
+        for (var path = 0; path < Echo.MostPaths; path++)
+        {
+            if ((handover.PathsIn & (1 << path)) != 0)
+                Receive(path, last.Incarnation, last.Sequence, handover.ReceivedAt);
+        }
+    }
+
     public void Measured(int path, TimeSpan roundTrip)
     {
         if ((uint)path >= Echo.MostPaths || roundTrip < TimeSpan.Zero)

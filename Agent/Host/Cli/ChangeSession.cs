@@ -71,7 +71,8 @@ internal sealed class ChangeSession
             MayStop = Verb == "stop",
             Action = action,
             Objections = planned => History.Objections(basis, planned),
-            Undo = Args.GetValue(Flags.NoWait) ? null : new(_members, Args.GetValue(Flags.Timeout), Approval.IsStrict, _time),
+            Undo = Args.GetValue(Flags.NoWait) ? null
+                : new(State.Path, _members, Args.GetValue(Flags.Timeout), Approval.IsStrict, _time),
         }.ApplyAsync(draft, _cancel);
         if (!printer.IsTable)
             printer.Print(result.Plan.Json, () => []);

@@ -191,14 +191,15 @@ public sealed partial class Director : IAsyncDisposable
     }
 
     /// <summary>Tries a service for real. On a thread of its own: it takes seconds.</summary>
-    public Task<CommandResult> SelfTestAsync(string? service)
+    public Task<CommandResult> SelfTestAsync(string? service, string? server = null)
     {
         var services = Volatile.Read(ref _declared);
         if (!Active || services.Find(service ?? "") is not { } declared)
             return Task.FromResult(CommandResult.Refused($"{_node} is not a director of the service {service}."));
         if (Kind != TableKind.Kernel || !_hasTable)
             return Task.FromResult(CommandResult.Refused($"The kernel of {_node} has no ip_vs, so the test cannot run."));
-        return Task.Factory.StartNew(new SelfTest(_kernel, _ipvs, declared, services.Nodes).Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return Task.Factory.StartNew(new SelfTest(_kernel, _ipvs, declared, services.Nodes) { Only = server }.Run,
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     /// <summary>The table as it is now.</summary>

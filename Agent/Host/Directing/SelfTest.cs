@@ -27,6 +27,9 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     private readonly List<(IPEndPoint Service, IpvsDestination Server)> _answering = [];
     private bool _ok = true;
 
+    /// <value>The one real server to try, as <c>address:port</c>. Null: all of them, and the neighbours.</value>
+    public string? Only { get; init; }
+
     private VirtualService Service => declared.Service;
 
     /// <summary>The service's address where neighbours see it; null: it is not on this node.</summary>
@@ -43,7 +46,8 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
         try
         {
             AskServers(holder);
-            AskNeighbours(holder);
+            if (Only is null)
+                AskNeighbours(holder);
             return CommandResult.Found(_ok, _findings);
         }
         catch (KernelException e)
@@ -99,7 +103,8 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
             return;
         }
 
-        foreach (var (server, key) in Service.RealServers.Zip(declared.Servers))
+        foreach (var (server, key) in Service.RealServers.Zip(declared.Servers)
+            .Where(one => Only is null || Only == IpvsCompiler.ServerName(Service, one.First)))
         {
             if (table?.Destinations.FirstOrDefault(d => d.Key == key) is not { Weight: > 0 } destination)
                 Good($"{Name(key)} takes no new connections at the moment.");

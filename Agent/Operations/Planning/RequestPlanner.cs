@@ -55,7 +55,8 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
     {
         var situation = await cluster.ReadAsync(cancellationToken);
         return OperationRequest.HasPlan(request.Kind) && new ActionPlanner(request, situation.Status).Plan().Value is { } action
-            ? await OutlookAsync(ForecastOf(situation, request, action), cancellationToken)
+            ? await new TargetReview(cluster.Nodes, ClusterView.Of(situation.Status))
+                .CorrectAsync(await OutlookAsync(ForecastOf(situation, request, action), cancellationToken), cancellationToken)
             : Outlook.Harmless;
     }
 
@@ -79,13 +80,18 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
         var timing = before.Timing == after.Timing ? null
             : TimingNotes.Review(before.Timing, after.Timing, await cluster.EventsAsync(EventKind.HeartbeatLate, cancellationToken));
         var view = ClusterView.Of(status);
+        if (forecast.IsAction)
+            outlook = await new TargetReview(cluster.Nodes, view).CorrectAsync(outlook, cancellationToken);
         var staging = isEdit && cluster.CanStage ? Staging.Of(view, forecast.Delta) : new() { Order = RolloutOrder.Together };
         var refusal = draft is null || plan.Changes.Count == 0 ? null : await cluster.RefusalAsync(draft, cancellationToken);
         var problems = plan.Problems.Where(problem => !ArmedWatchdogs.Refute(problem, after, view)).ToList();
         return plan with
         {
             Problems =
-                [.. Standing.Mark(problems, situation.Newest), .. removal.Warnings, .. timing is null ? [] : TimingNotes.TooTight(timing)],
+            [
+                .. Standing.Mark(problems, situation.Newest), .. removal.Warnings, .. timing is null ? [] : TimingNotes.TooTight(timing),
+                .. TargetReview.Warnings(view, outlook),
+            ],
             Impacts = outlook.Impacts,
             LatentImpacts = outlook.Latent,
             Caveats = outlook.Caveats,

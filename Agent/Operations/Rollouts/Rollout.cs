@@ -40,6 +40,10 @@ internal sealed class Rollout(TrialBaseline baseline)
     /// <summary>Since when each node has been waited for. It outlasts a stage, so that no node is waited for twice.</summary>
     private readonly Dictionary<string, DateTimeOffset> _awaited = new(StringComparer.Ordinal);
 
+    private readonly AnswerWatch _answers = new(baseline.Answers, one =>
+        baseline.Staging.Groups.Contains(one.Group, StringComparer.Ordinal)
+        || baseline.Staging.Services.Contains(one.Service, StringComparer.Ordinal));
+
     private Stage? _stage;
 
     /// <param name="view">Its topology is that of the staged revision.</param>
@@ -79,13 +83,17 @@ internal sealed class Rollout(TrialBaseline baseline)
             return rest.Count > 0 ? new RolloutStep.Release(rest) : new RolloutStep.RollBack(finding.Text);
         }
 
+        var missing = isLast && without.Count == 0 ? _answers.Look(view, view.Status.At - baseline.StartedAt) : null;
+        if (missing is { IsLost: true } && finding is null)
+            finding = new(FindingKind.Suspect, missing.Text);
         stage.Note(finding, isWell: finding is null && without.Count == 0, now);
+        finding ??= missing is null ? null : new(FindingKind.Pending, missing.Text); // the quiet time runs meanwhile
         if (finding is not null
             && (finding.Kind == FindingKind.Certain || stage.Suspected >= baseline.Watch || now - stage.StartedAt >= LongestStage))
             return new RolloutStep.RollBack(finding.Text);
         if (without.Count > 0 && now - stage.StartedAt >= TakeTimeout)
             return new RolloutStep.RollBack($"{string.Join(", ", without)} did not accept it within {TakeTimeout.TotalSeconds:0} s");
-        var hasPassed = stage.WellSince + Quiet(isLast) is { } end
+        var hasPassed = missing is null && stage.WellSince + Quiet(isLast) is { } end
             && view.Status.Nodes.Where(n => released.Contains(n.Name) && baseline.Peers.ContainsKey(n.Name)).All(n => n.ReportedAt >= end);
         return hasPassed ? null : new RolloutStep.Watch(without, finding);
     }

@@ -50,13 +50,21 @@ internal sealed record TrialBaseline
     /// <value>The virtual services that no node has checked before, so a standby's failing checks may be an old fault.</value>
     public IReadOnlyList<string> NewServices { get; init; } = [];
 
+    public IReadOnlyList<NewServer> NewServers { get; init; } = [];
+
+    public IReadOnlyList<ExpectedAnswer> Answers { get; init; } = [];
+
+    /// <value>By group. Null: stored by 0.4.0 or earlier.</value>
+    public IReadOnlyDictionary<string, string>? Owners { get; init; }
+
     public DateTimeOffset StartedAt { get; init; }
 
     public long RollbackTarget() => InForce ?? Revision - 1;
 
     /// <summary>Something is not served, or not safe.</summary>
     public static bool IsHarm(ClusterProblem problem) =>
-        problem.Severity == ProblemSeverity.Critical || problem.Code is ProblemCode.GroupIncomplete or ProblemCode.FenceDeviceDown;
+        problem.Severity == ProblemSeverity.Critical || problem.Code is ProblemCode.GroupIncomplete or ProblemCode.FenceDeviceDown
+        || problem is { Severity: ProblemSeverity.Warning, Code: ProblemCode.GroupDown or ProblemCode.AddressNowhere };
 
     /// <summary>The key of a fault on one node.</summary>
     /// <param name="kind">failed or unfit for a group, dead for a virtual service, or the code of a warning.</param>
@@ -92,8 +100,7 @@ internal sealed record TrialBaseline
                 .Select(s => s.Name).Where(name => !dead.Contains(name)).Distinct(StringComparer.Ordinal)],
             Known =
             [
-                .. view.Problems.Where(p => IsHarm(p) || p.Code == ProblemCode.PartlyServed)
-                    .Select(p => ClusterProblem.KeyOf(p.Code, p.Subject, p.Item)),
+                .. view.Problems.Where(IsHarm).Select(p => ClusterProblem.KeyOf(p.Code, p.Subject, p.Item)),
                 .. nodes.SelectMany(report => FaultsOf(report, delta, running)),
                 .. from report in nodes
                    where ServiceHealth.ReachesNoServer(report, view)
@@ -101,6 +108,9 @@ internal sealed record TrialBaseline
                    select Fault("dead", report.Node, service.Name),
             ],
             NewServices = [.. delta.NewServices()],
+            NewServers = [.. NewServer.Of(delta)],
+            Answers = [.. ExpectedAnswer.Of(view, after).Where(one => running.Exists(group => group.Name == one.Group))],
+            Owners = PlacementReturn.OwnersIn(view),
             Reserves = [.. ReservesOf(view)],
             Watch = TimeSpan.FromMilliseconds(
                 (2L * Math.Max(Math.Min(before.Timing.DeadtimeMs, LongestOldDeadtimeMs), after.Timing.DeadtimeMs)) + 1_500),

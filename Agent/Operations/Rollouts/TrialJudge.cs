@@ -28,6 +28,8 @@ internal sealed record TrialFinding(FindingKind Kind, Sentence Text);
 /// <summary>Says what harm a staged revision has done, by one view of the cluster. <see cref="Rollout"/> sees whether it lasts.</summary>
 internal sealed class TrialJudge
 {
+    private static readonly TimeSpan LongestFirstCheck = TimeSpan.FromSeconds(15);
+
     private readonly TrialBaseline _before;
     private readonly ClusterView _view;
     private readonly TimeSpan _age;
@@ -61,8 +63,7 @@ internal sealed class TrialJudge
             .. nodes.Select(node => judge.OfMembership(node, isCutOff)),
             .. !isLast ? judge.OfOldGroups() : Without(before, view, released).Count == 0 ? judge.OfProblems() : [],
             .. judge._updated.SelectMany(judge.OfNode),
-            .. judge.OfClientTests(),
-            .. judge.OfLostPing(),
+            .. isLast ? judge.OfNewServers() : [],
             .. new FailoverLoss(before, view, age).Findings(judge._updated, isLast),
         ];
         var found = findings.OfType<TrialFinding>().ToList();
@@ -140,7 +141,8 @@ internal sealed class TrialJudge
                 || (problem.Code == ProblemCode.NotAttached && problem.Data.ContainsKey("waiting"));
             var isPending = problem.SubjectKind == SubjectKind.Group ? waits || IsBusy(problem.Subject)
                 : problem.SubjectKind == SubjectKind.Service && _view.Served.OfService(problem.Subject) is { } its && IsBusy(its.Group);
-            yield return new(isPending ? FindingKind.Pending : FindingKind.Suspect, isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
+            yield return new(isPending || AwaitsRetry(problem) ? FindingKind.Pending : FindingKind.Suspect,
+                isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
         }
     }
 
@@ -149,21 +151,17 @@ internal sealed class TrialJudge
         _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item))
         || _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject));
 
-    /// <summary>A test that has worked and now misses its answers soon passes again, or becomes the problem <c>not-served</c>.</summary>
-    private IEnumerable<TrialFinding> OfClientTests() =>
-        from report in _view.Observers
-        from seen in report.Observations ?? []
-        where seen is { State: ObservationState.Pending, Worked: true, Addresses: [_, ..] } && _running.Contains(seen.Group)
-        select new TrialFinding(FindingKind.Pending, $"{seen.Service ?? seen.Addresses[0]} has stopped answering {report.Node}");
+    /// <summary>An observer may have tried a new address or port before the owner had it, and tries again only after a pause.</summary>
+    private bool AwaitsRetry(ClusterProblem problem) =>
+        problem.Code == ProblemCode.NotServed && _age < AnswerWatch.LongestRetry && _view.Status.At - problem.Since > _age;
 
-    /// <summary>Lost ping alone is no harm, unless the revision has altered that very VIP, as by giving it a virtual MAC.</summary>
-    private IEnumerable<TrialFinding> OfLostPing() =>
-        from vip in _view.Served.All
-        where vip is { State: ServedState.Unverified, FailsFor.Count: > 0 } && _running.Contains(vip.Group) && _before.Known is not null
-            && !_known.Contains(ClusterProblem.KeyOf(ProblemCode.PartlyServed, vip.Group))
-        where _view.Group(vip.Group)!.Declared.Resources.OfType<IpResource>()
-            .Any(ip => ip.Address == vip.Address && _before.Staging.Resources.Contains(ip.Name, StringComparer.Ordinal))
-        select Suspect($"{vip.Address} has stopped answering {vip.FailsFor[0]}");
+    /// <summary>The self-test can try a new real server only once its check has put it into the table.</summary>
+    private IEnumerable<TrialFinding> OfNewServers() =>
+        from added in _before.NewServers
+        from report in _updated
+        where _age < LongestFirstCheck
+            && report.Checks.Any(c => c.Service == added.Service && c.RealServer == added.Server && c.State == CheckState.Unknown)
+        select new TrialFinding(FindingKind.Pending, $"{added.Server} has no result on {report.Node} yet");
 
     /// <summary>A start, stop or first check that this group may be waiting for is under way.</summary>
     private bool IsBusy(string group)

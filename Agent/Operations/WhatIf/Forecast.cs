@@ -27,6 +27,8 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
 
     public TopologyDelta Delta => delta;
 
+    public bool IsAction => action is not null;
+
     private bool IsAhead => Running is not null || Admitted.Count > 0;
 
     public static bool IsForAgents(OperationRequest? request) =>

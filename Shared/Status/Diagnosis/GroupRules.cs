@@ -31,7 +31,8 @@ internal static class GroupRules
             Finding?[] others = group.IsWanted && !group.Enabled.IsActiveActive()
                 && outage is null or { Code: ProblemCode.AddressNowhere }
                 ? [Incomplete(group, faults), NoStandby(group, faults), Pinned(view, group)] : [];
-            foreach (var finding in faults.Append(Twice(view, group)).Append(outage).Concat(others).OfType<Finding>())
+            var twice = Handovers.OfOverlap(view, group, Twice(view, group));
+            foreach (var finding in faults.Append(twice).Append(outage).Concat(others).OfType<Finding>())
                 yield return finding;
         }
     }
@@ -82,6 +83,8 @@ internal static class GroupRules
         select new Finding(ProblemCode.DeliveryFailed, alike.Key ? Warning : Info, SubjectKind.Group, @group.Name,
             ByReason(alike.Select(f => (f.Report.Node, Said(f.Mark.Detail))), (some, detail) => alike.Key
                 ? (Sentence)$"Traffic for {@group.Name} cannot reach {some}: {detail}"
+                : alike.All(f => f.Mark.Name == ConditionReport.StandbyTest)
+                ? (Sentence)$"Traffic for {@group.Name} may not reach {some}: {detail}"
                 : $"{@group.Name} does not fail back to {some}, which its traffic did not reach the last time: {detail}"),
             canClear ? ProblemRemedies.CleanUp(@group.Name, Names(nodes)) : ProblemRemedies.FixDelivery(Names(nodes)))
         {

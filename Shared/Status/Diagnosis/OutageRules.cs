@@ -19,7 +19,7 @@ internal static class OutageRules
         var own = faults.Select(fault => fault.Key).ToList();
         var plan = group.Plan ?? (view.HasQuorum ? null : new PlacementReport { Group = group.Name, WaitingFor = WaitReasons.Quorum });
         if (group.Owners.Count > 0 && plan?.WaitingFor != WaitReasons.NoCandidate)
-            return Unanswered(view, group, own);
+            return Unanswered(view, group, own) is { } gap ? Handovers.OfAddress(view, group, gap) : null;
         if (AwaitsStage(view, group))
         {
             return new(ProblemCode.GroupDown, Info, SubjectKind.Group, group.Name,
@@ -31,7 +31,7 @@ internal static class OutageRules
             .Where(member => !view.IsUnresponsive(member)).ToList();
         var mayRunUnseen = plan?.WaitingFor is null ? unseen.Count > 0
             : plan.WaitingFor == WaitReasons.Maintenance && unseen.Contains(plan.WaitingOn ?? "", StringComparer.Ordinal);
-        return mayRunUnseen ? null : HeldBack(view, plan, Down(view, group, plan, own));
+        return mayRunUnseen ? null : Handovers.OfGap(view, group, HeldBack(view, plan, Down(view, group, plan, own)));
     }
 
     /// <summary>A lone node waits for a host that answers for a VIP. That host may well serve the clients.</summary>

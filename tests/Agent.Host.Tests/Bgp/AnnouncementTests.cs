@@ -50,6 +50,20 @@ public sealed class AnnouncementTests
 
     [RootFact]
     [Trait("Suite", "soak")]
+    public void A_users_filter_that_rejects_only_the_test_route_refuses_no_move()
+    {
+        using var cluster = new RoutedCluster(BgpDaemon.Bird);
+        cluster.Start();
+        cluster.WaitForService(1);
+        cluster.Reconfigure(2, $"1s/^/filter own {{ if source = RTS_DEVICE then accept; if net.ip = {Vip4} then reject; accept; }} /; "
+            + "/ipv4/s/export filter clusterportal/export filter own/");
+        cluster.Until(() => cluster.Report(2).Conditions.Any(c => c.Name == ConditionReport.StandbyTest), "the test passes");
+        cluster.Order(1, new ControlRequest("move", Group: "vip", Target: "node2"));
+        cluster.WaitForService(2);
+    }
+
+    [RootFact]
+    [Trait("Suite", "soak")]
     public void A_hung_zebra_is_named_on_a_standby_and_on_the_former_owner()
     {
         using var cluster = new RoutedCluster(BgpDaemon.Frr);
@@ -91,7 +105,8 @@ public sealed class AnnouncementTests
         }
 
         cluster.Reconfigure(3, "", "ip prefix-list vips permit 192.0.2.0/24 le 32", "route-map pass deny 5", "match tag 7",
-            "route-map pass permit 9", "match ip address prefix-list vips", Bgp, Ipv4, "neighbor 10.0.3.1 route-map pass out");
+            "route-map pass permit 9", "match ip address prefix-list vips", "call undefined",
+            Bgp, Ipv4, "neighbor 10.0.3.1 route-map pass out");
         cluster.Reconfigure(2, "", Bgp, "address-family ipv6 unicast", "no redistribute connected");
         WaitForTest(cluster, 2, passes: false);
         cluster.Kill(1);

@@ -44,7 +44,7 @@ public sealed class FlapWatchTests
 
     [Theory]
     [InlineData(EventKind.GroupStarted, true)]
-    [InlineData(EventKind.GroupRestarting, true)]
+    [InlineData(EventKind.GroupRestarting, false)]
     [InlineData(EventKind.GroupStarting, false)]
     public void A_resource_flaps_only_if_it_runs_between_its_failures(string between, bool flaps)
     {
@@ -55,6 +55,22 @@ public sealed class FlapWatchTests
         }
 
         Assert.Equal(flaps ? ["flapping web/app: 3 failures; the last: exit code 7"] : [], _watch.Warnings());
+    }
+
+    [Fact]
+    public void A_pulled_cable_is_one_failure()
+    {
+        var vip = new Dictionary<string, string>(StringComparer.Ordinal) { ["group"] = "web", ["condition"] = "vip", ["resource"] = "vip" };
+        for (var pulls = 1; pulls <= 3; pulls++)
+        {
+            Assert.Empty(_watch.Warnings());
+            foreach (var kind in (string[])[EventKind.GroupFailed, EventKind.GroupRestarting, EventKind.GroupFailed])
+                _watch.Note(kind, vip);
+            _watch.Note(EventKind.ConditionFailed, vip);
+            Happen(EventKind.GroupStarted, 20);
+        }
+
+        Assert.Contains("3 failures", Assert.Single(_watch.Warnings()), StringComparison.Ordinal);
     }
 
     private void Happen(string kind, params int[] pausesInSeconds)

@@ -102,6 +102,27 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         Assert.Null(StateDirectory.Open(hosts.StateOf(2)).ReadIdentity());
     }
 
+    [RootFact]
+    [Trait("Suite", "soak")]
+    public void A_firewall_on_the_standby_is_in_the_plan_and_a_rollback_returns_the_VIP()
+    {
+        using var hosts = _hosts = new AgentCluster(hosts: 2);
+        RealServedTests.Serve(hosts, "80");
+        StartPair();
+        Apply(1, With("clientCheck: { port: 80, intervalMs: 1000 }"));
+        hosts.Until(() => hosts.Report(2).Observations!.Any(seen => seen is { Test: ClientTest.Check, State: ObservationState.Answered }),
+            "the check does not pass");
+        Agent(1, "standby --dry-run --allow interruption");
+        hosts.Run(2, RealServedTests.Firewall);
+        Assert.Contains("moves to b, which fails a test that a passes", Agent(1, "standby --allow interruption", exitCode: null));
+        Assert.Matches("(?s)service has returned.*vip has moved back to a",
+            Apply(1, With("preferredOnly: true\n  preferences: [{ node: b, score: 100 }]"), exitCode: 1));
+        Assert.Contains("rolled the change back", Apply(1, Agent(1, "export").Replace("port: 80", "port: 81"), exitCode: 1));
+        Assert.DoesNotContain("pinned", Agent(1, "status"));
+
+        string With(string fields) => Agent(1, "export").Replace("  resources:\n", $"  {fields}\n  resources:\n");
+    }
+
     /// <returns>A copy of the first join secret.</returns>
     private string StartPair()
     {

@@ -1,6 +1,8 @@
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Verbs;
@@ -13,7 +15,7 @@ namespace ClusterPortal.Agent.Host.Cli.Standalone;
 /// <summary>Confirms service after a change without a portal, and rolls back one that has ended it unannounced.</summary>
 /// <param name="seconds">The user's limit for the wait, if any.</param>
 /// <param name="isStrict">A loss that cannot be undone fails the command too.</param>
-internal sealed class MemberUndo(Members members, int? seconds, bool isStrict, TimeProvider time)
+internal sealed class MemberUndo(string stateDirectory, Members members, int? seconds, bool isStrict, TimeProvider time)
 {
     /// <param name="held">From before the change.</param>
     /// <returns>Lines for the user.</returns>
@@ -34,6 +36,8 @@ internal sealed class MemberUndo(Members members, int? seconds, bool isStrict, T
         if (VoterSet.Differs(held.Topology, changed.Topology) || held.Topology.Nodes.Count != changed.Topology.Nodes.Count)
             return Lasting($"{Confirmation.Line(result)} A change of the members is not rolled back.");
         var (restored, obstacle) = RollBack(changed, held.Topology);
+        if (restored is not null)
+            reasons.AddRange(await MoveBackAsync(restored.Number, held.Topology, before, cancel));
         var outcome = restored is null ? $"Revision {next.Number} could not be rolled back. {obstacle}"
             : $"Revision {restored.Number} has rolled the change back"
             + (await AwaitAsync(new(before, new([], []), restored.Number) { IsRepair = true }, held.Topology, before, null, cancel)
@@ -60,22 +64,44 @@ internal sealed class MemberUndo(Members members, int? seconds, bool isStrict, T
         }
     }
 
-    private async Task<(ServiceResult, List<string>)> AwaitAsync(
+    private async Task<IEnumerable<string>> MoveBackAsync(
+        long revision, ClusterTopology topology, ClusterView before, CancellationToken cancel)
+    {
+        var (back, hidden) = (new PlacementReturn(PlacementReturn.OwnersIn(before), revision), Secrets.Hide(topology));
+        try
+        {
+            for (var began = time.GetTimestamp(); !back.IsOver; await Task.Delay(Rollout.LookEvery, time, cancel))
+            {
+                var now = Read(hidden, before) ?? throw new AgentException("The agent does not answer.");
+                foreach (var command in back.Next(ClusterView.Of(now), time.GetElapsedTime(began)))
+                    ControlClient.Ask(stateDirectory, new(command.Verb, command.Group, command.Target));
+            }
+
+            return back.Findings.Select(finding => finding.ToString());
+        }
+        catch (AgentException e)
+        {
+            return [$"Groups may not be back on their nodes. {e.Message}"];
+        }
+    }
+
+    private Task<(ServiceResult, List<string>)> AwaitAsync(
         ServiceWatch watch, ClusterTopology topology, ClusterView before, int? limit, CancellationToken cancel)
     {
-        var (hidden, asked) = (Secrets.Hide(topology), topology.Nodes.Select(node => node.Name).Where(before.IsReporting).ToList());
-        return await Confirmation.AwaitAsync(watch, () => Task.FromResult(Read() ?? before.Status), limit, time, cancel);
+        var hidden = Secrets.Hide(topology);
+        return Confirmation.AwaitAsync(watch, () => Task.FromResult(Read(hidden, before) ?? before.Status), limit, time, cancel);
+    }
 
-        ClusterStatus? Read()
+    private ClusterStatus? Read(ClusterTopology hidden, ClusterView before)
+    {
+        try
         {
-            try
-            {
-                return members.Reports(asked) is [_, ..] reports ? MemberStatus.Of(hidden, reports) : null;
-            }
-            catch (AgentException)
-            {
-                return null; // the local agent restarts
-            }
+            return members.Reports([.. hidden.Nodes.Select(node => node.Name).Where(before.IsReporting)]) is [_, ..] reports
+                ? MemberStatus.Of(hidden, reports) : null;
+        }
+        catch (AgentException)
+        {
+            return null; // the local agent restarts
         }
     }
 }

@@ -28,7 +28,7 @@ internal sealed class NodeCommands(
 
     public Task<CommandResult> RunCheckAsync(AgentCommand command) => CheckNow.RunAsync(memory.Topology, command, time);
 
-    public Task<CommandResult> SelfTestAsync(AgentCommand command) => director.SelfTestAsync(command.Service);
+    public Task<CommandResult> SelfTestAsync(AgentCommand command) => director.SelfTestAsync(command.Service, command.Target);
 
     public CommandResult Cleanup(AgentCommand command)
     {

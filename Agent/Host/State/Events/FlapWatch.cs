@@ -13,6 +13,7 @@ public sealed class FlapWatch(TimeProvider time)
     /// <summary>Beyond this many, further ones are watched only when others have become quiet.</summary>
     private const int MostWatched = 256;
 
+    private static readonly TimeSpan SameFault = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(5);
 
@@ -46,25 +47,24 @@ public sealed class FlapWatch(TimeProvider time)
 
     internal void Note(string kind, IReadOnlyDictionary<string, string> data)
     {
-        if (kind is not (EventKind.GroupStarted or EventKind.GroupFailed or EventKind.GroupRestarting or EventKind.ConditionFailed
-            or EventKind.ConditionRecovered))
+        if (kind is not (EventKind.GroupStarted or EventKind.GroupFailed or EventKind.ConditionFailed or EventKind.ConditionRecovered))
             return;
         var (group, condition) = (data.GetValueOrDefault("group", ""), data.GetValueOrDefault("condition", ""));
         var isCopy = IsCopy(condition);
         lock (_lock)
         {
-            if (kind is EventKind.GroupStarted or EventKind.GroupRestarting)
+            if (kind == EventKind.GroupStarted)
                 _failed.Remove(group);
             else if (isCopy)
                 _ = kind == EventKind.ConditionFailed ? _heldBack.Add(condition) : _heldBack.Remove(condition);
             else if (kind == EventKind.ConditionFailed && !group.Contains(',', StringComparison.Ordinal)) // not a list of further groups
-                Count(group, condition, data.GetValueOrDefault("detail"));
+                Count(kind, group, condition, data.GetValueOrDefault("detail"));
             else if (kind == EventKind.GroupFailed && _failed.Add(group) && !_heldBack.Contains(data.GetValueOrDefault("resource", "")))
-                Count(group, data.GetValueOrDefault("resource", ""), data.GetValueOrDefault("reason"));
+                Count(kind, group, data.GetValueOrDefault("resource", ""), data.GetValueOrDefault("reason"));
         }
     }
 
-    private void Count(string group, string name, string? reason)
+    private void Count(string kind, string group, string name, string? reason)
     {
         Remove(one => IsOver(one.Value));
         if (!_histories.TryGetValue((group, name), out var history))
@@ -74,6 +74,10 @@ public sealed class FlapWatch(TimeProvider time)
             _histories[(group, name)] = history = new();
         }
 
+        // A resource and its built-in condition report the same fault, such as a pulled cable.
+        if (history.Recent is [.., var last] && history.Kind != kind && time.GetElapsedTime(last) < SameFault)
+            return;
+        history.Kind = kind;
         history.Recent.RemoveAll(at => time.GetElapsedTime(at) > Window);
         history.Recent.Add(time.GetTimestamp());
         history.Count = history.Flaps ? history.Count + 1 : history.Recent.Count;
@@ -98,6 +102,9 @@ public sealed class FlapWatch(TimeProvider time)
         public int Count { get; set; }
 
         public bool Flaps => Count >= Failures;
+
+        /// <value>Of the event that was counted last.</value>
+        public string? Kind { get; set; }
 
         public string? Reason { get; set; }
     }

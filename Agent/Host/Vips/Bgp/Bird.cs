@@ -26,6 +26,9 @@ internal sealed class Bird : RoutingDaemon
             .Where(session => session.Report.Neighbour.Length > 0)]; // a listener for a range of neighbours is no session
     }
 
+    /// <value>A user's filter has rejected a test route. It may pass the real one, which has another source.</value>
+    public bool HasGuessed { get; private set; }
+
     /// <summary>Null: the configuration has no table for <see cref="TestRoutes"/>.</summary>
     public List<IPAddress>? LearnedTestRoutes()
     {
@@ -47,7 +50,10 @@ internal sealed class Bird : RoutingDaemon
             return [];
         // A user's filter that passes no test route may ask for something that only real routes have, such as their source.
         var (all, passed) = (Routes($"table {table}"), Routes($"table {table} filter '{filter}'"));
-        return passed.Count == 0 && filter != DaemonConfig.Policy ? [] : all.Except(passed).Select(route => route.Host).Intersect(vips);
+        List<IPAddress> rejected = passed.Count == 0 && filter != DaemonConfig.Policy ? []
+            : [.. all.Except(passed).Select(route => route.Host).Intersect(vips)];
+        HasGuessed |= rejected.Count > 0 && filter != DaemonConfig.Policy;
+        return rejected;
     }
 
     protected override void Greet() => Exchange("");

@@ -68,11 +68,11 @@ internal sealed class FrrPolicy
     private bool? Lists(string list, IPAddress vip) => !_lists.Contains((KeywordOf(vip), list)) ? null
         : _lists[(KeywordOf(vip), list)].FirstOrDefault(entry => Covers(entry, vip)) is ["permit", ..];
 
-    /// <summary>A map that does not exist denies everything.</summary>
+    /// <summary>A map that does not exist denies everything, but a call of one is skipped.</summary>
     /// <param name="device">Null: unknown.</param>
     private bool MayPermit(string? map, IPAddress vip, string? device, int depth = 0)
     {
-        if (map is null || depth > DeepestCall)
+        if (map is null || (depth > 0 && !_maps.Contains(map)) || depth > DeepestCall)
             return true;
         foreach (var (head, lines) in _maps[map].OrderBy(entry => Number(entry.Head[3])))
         {

@@ -22,7 +22,7 @@ internal sealed class PolicyTest(IKernel kernel) : IDisposable
     private volatile Wanted? _wanted;
 
     /// <summary>By VIP, why it would not be exported, or null. An untested VIP is absent.</summary>
-    private volatile Dictionary<IPAddress, Sentence?> _results = [];
+    private volatile Dictionary<IPAddress, Fault?> _results = [];
     private HashSet<IPAddress> _failedLast = [];
     private Worker? _worker;
 
@@ -35,7 +35,7 @@ internal sealed class PolicyTest(IKernel kernel) : IDisposable
 
     public DeliveryFact FactOf(string group, IPAddress vip) => !_results.TryGetValue(vip, out var fault)
         ? new(group, DeliveryState.Untested)
-        : new(group, fault is null ? DeliveryState.Able : DeliveryState.Unable, fault);
+        : new(group, fault is null ? DeliveryState.Able : DeliveryState.Unable, fault?.Reason) { IsGuess = fault?.IsGuess == true };
 
     public void Dispose() => _worker?.Dispose();
 
@@ -50,21 +50,21 @@ internal sealed class PolicyTest(IKernel kernel) : IDisposable
         _worker!.PostAt(LeaseClock.Now + (_results.Count < found.Count ? SecondLook : Interval), Poll);
     }
 
-    private Dictionary<IPAddress, Sentence?> Test(Wanted wanted)
+    private Dictionary<IPAddress, Fault?> Test(Wanted wanted)
     {
         var peerings = DaemonReading.Take(wanted.Routing).Sessions.Select(session => session.Report).Where(one => one.IsUp()).ToList();
         if (peerings.Count == 0)
             return [];
         return wanted.Routing.Daemon == BgpDaemon.Frr && Frr.ZebraTrouble(wanted.Routing) is { } trouble
-            ? wanted.Vips.ToDictionary(vip => vip, Sentence? (_) => trouble)
+            ? wanted.Vips.ToDictionary(vip => vip, Fault? (_) => new(trouble, IsGuess: false))
             : RoutingDaemon.Query(wanted.Routing, daemon => Test(daemon, peerings, wanted.Vips), out _) ?? [];
     }
 
     /// <summary>One session that would export a VIP is enough, as it is for the owner.</summary>
-    private Dictionary<IPAddress, Sentence?> Test(RoutingDaemon daemon, List<PeeringReport> peerings, IReadOnlyList<IPAddress> vips)
+    private Dictionary<IPAddress, Fault?> Test(RoutingDaemon daemon, List<PeeringReport> peerings, IReadOnlyList<IPAddress> vips)
     {
         _routes.Keep(vips, (daemon as Bird)?.LearnedTestRoutes());
-        var found = new Dictionary<IPAddress, Sentence?>();
+        var found = new Dictionary<IPAddress, Fault?>();
         foreach (var family in vips.GroupBy(vip => vip.AddressFamily))
         {
             var carriers = peerings.FindAll(peering => peering.Carries(family.First().ToString()));
@@ -73,11 +73,16 @@ internal sealed class PolicyTest(IKernel kernel) : IDisposable
                 rejected.IntersectWith(daemon.WouldReject(peering, [.. rejected]));
             var names = string.Join(", ", carriers.Select(peering => peering.Name));
             foreach (var vip in family.Where(_ => carriers.Count > 0))
-                found[vip] = rejected.Contains(vip) ? (Sentence)$"the routing daemon's policy does not export {vip} to {names}" : null;
+            {
+                found[vip] = !rejected.Contains(vip) ? null
+                    : new($"the routing daemon's policy does not export {vip} to {names}", daemon is Bird { HasGuessed: true });
+            }
         }
 
         return found;
     }
+
+    private sealed record Fault(Sentence Reason, bool IsGuess);
 
     private sealed record Wanted(BgpRouting Routing, IReadOnlyList<IPAddress> Vips);
 }

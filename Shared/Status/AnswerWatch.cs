@@ -1,0 +1,68 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <param name="IsLost">False: the answer may still come.</param>
+public sealed record MissingAnswer(bool IsLost, Sentence Text);
+
+/// <summary>Sees that what passed a test before a change passes one as strong after it. It has no clock and no I/O.</summary>
+/// <param name="isAffected">The change may have altered the clients' way to it, so an earlier answer does not count.</param>
+public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<ExpectedAnswer, bool> isAffected)
+{
+    /// <summary>An observer may have had the revision before the owner. It repeats a failed test within this time.</summary>
+    public static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(12);
+
+    /// <summary>A former owner needs a round to notice that it can test the VIP.</summary>
+    private static readonly TimeSpan FirstRound = TimeSpan.FromSeconds(2.5);
+
+    /// <summary>A check with a long interval, or a VIP among hundreds, is not waited for.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(45);
+
+    private Dictionary<(string Group, string Owner), TimeSpan> _runsSince = [];
+
+    /// <summary>For views in which all nodes have the revision. Null: nothing is missing in the groups that run.</summary>
+    /// <param name="at">The time of the view, by any steady clock.</param>
+    public MissingAnswer? Look(ClusterView view, TimeSpan at)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        _runsSince = view.Groups.SelectMany(group => group.Reports).Where(on => on.Report.State == GroupState.Started)
+            .Select(on => (on.Report.Group, on.Node)).Distinct().ToDictionary(key => key, key => _runsSince.GetValueOrDefault(key, at));
+        var served = view.Served.All.ToLookup(one => (one.Address, one.Service));
+        var tests = view.Observers.SelectMany(report => report.Observations ?? [], (report, result) => new Sighting(report, result))
+            .SelectMany(seen => seen.Result.Addresses, (seen, address) => (seen, address))
+            .ToLookup(one => (one.address, one.seen.Result.Service), one => one.seen);
+        return (from one in expected
+                let place = (one.Group, view.OwnerOf(one.Group) ?? "")
+                where _runsSince.ContainsKey(place)
+                from now in served[(one.Address, one.Service)]
+                select Judge(view, one, now, [.. tests[(one.Address, one.Service)]], at - _runsSince[place]))
+            .OfType<MissingAnswer>().MaxBy(missing => missing.IsLost);
+    }
+
+    /// <summary>Lost ping alone is no harm, unless the change has altered that very VIP.</summary>
+    private static bool Counts(ExpectedAnswer one, ClientTest test) => one.HasNewCheck || one.Evidence > ServedEvidence.Ping
+        ? test == ClientTest.Check
+        : test == ClientTest.Echo && one.IsAltered;
+
+    private MissingAnswer? Judge(ClusterView view, ExpectedAnswer one, ServedStatus now, List<Sighting> tests, TimeSpan runsFor)
+    {
+        var what = one.Service ?? one.Address;
+        var isTouched = one.IsAltered || one.HasNewCheck || view.OwnerOf(one.Group) != one.Owner || isAffected(one);
+        var awaited = runsFor < LongestWait ? new MissingAnswer(IsLost: false, $"{what} has not answered since the change") : null;
+        if (one.HasNewCheck ? now.Evidence is ServedEvidence.Port or ServedEvidence.Check : now.Evidence >= one.Evidence)
+            return isTouched && view.Status.At - now.At > runsFor ? awaited : null;
+        if (isTouched && tests.Find(seen => seen.Result.State == ObservationState.Failed && Counts(one, seen.Result.Test)) is { } failed)
+        {
+            return new(runsFor >= LongestRetry,
+                $"{what} was served before the change, and now fails its test on {failed.Node}: {Sentence.Reported(failed.Result.Detail)}");
+        }
+
+        if (tests.Exists(seen => seen.Result is { State: ObservationState.Pending, Test: not ClientTest.Neighbour }))
+            return awaited;
+        // The same check of the same port now gets an error status.
+        if (isTouched && one is { HasNewCheck: false, Evidence: ServedEvidence.Check } && now.Evidence == ServedEvidence.Port
+            && tests.Exists(seen => seen.Result.Test == ClientTest.Check))
+            return new(runsFor >= LongestRetry, $"{what} no longer answers as before the change. {Sentence.Reported(now.Message)}");
+        return isTouched && runsFor < FirstRound ? awaited : null;
+    }
+}

@@ -1,0 +1,63 @@
+using System.Text.Json;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>A VIP or virtual service that passed a test before a change, by the names that it has afterwards.</summary>
+/// <param name="Service">Null: this is about the VIP itself.</param>
+/// <param name="Owner">Before the change.</param>
+public sealed record ExpectedAnswer(string Group, string Address, string? Service, ServedEvidence Evidence, string? Owner)
+{
+    /// <value>The change alters the VIP itself, such as its address or MAC address.</value>
+    public bool IsAltered { get; init; }
+
+    /// <value>The change declares another client check, which has to pass.</value>
+    public bool HasNewCheck { get; init; }
+
+    /// <summary>What the change stops testing is left out.</summary>
+    public static IReadOnlyList<ExpectedAnswer> Of(ClusterView before, ClusterTopology after)
+    {
+        ArgumentNullException.ThrowIfNull(before);
+        var (was, now) = (Subjects(before.Status.Topology).ToLookup(one => (one.Vip.Address, one.Service)), Subjects(after).ToList());
+        var (byAddress, byName) = (now.ToLookup(one => (one.Vip.Address, one.Service)), now.ToLookup(one => (one.Vip.Name, one.Service)));
+        return
+        [
+            .. from seen in before.Served.All
+               where seen is { State: ServedState.Served, Evidence: > ServedEvidence.Neighbour, Address: not null }
+               from old in was[(seen.Address!, seen.Service)].Take(1)
+               from next in byAddress[(old.Vip.Address, old.Service)].Concat(byName[(old.Vip.Name, old.Service)]).Take(1)
+               // Traffic comes and goes with the clients, so the nodes' tests may never have passed.
+               where seen.Evidence != ServedEvidence.Traffic && (old.Check is null || next.Check is not null)
+               select new ExpectedAnswer(next.Group, next.Vip.Address, next.Service, seen.Evidence!.Value, before.OwnerOf(old.Group))
+               {
+                   IsAltered = Text(old.Vip) != Text(next.Vip),
+                   HasNewCheck = old.Check != next.Check,
+               },
+        ];
+    }
+
+    private static IEnumerable<Subject> Subjects(ClusterTopology declared)
+    {
+        var topology = EnabledResources.Of(Secrets.Hide(declared));
+        foreach (var group in topology.Groups.Where(ClientCheck.IsTested))
+        {
+            var vips = group.Resources.OfType<IpResource>().ToLookup(vip => vip.Address, StringComparer.Ordinal);
+            var tested = ClientCheck.VipOf(group, group.ClientCheck?.Address);
+            foreach (var vip in vips.SelectMany(alike => alike))
+                yield return new(group.Name, vip, Service: null, vip.Address == tested ? Text(group.ClientCheck) : null);
+            foreach (var service in Ipvs.IpvsCompiler.ServicesOf(topology, group).Where(one => ServerHealth.Candidates(one).Any()))
+            {
+                if (ClientCheck.VipOf(group, service) is { } address)
+                    yield return new(group.Name, vips[address].First(), service.Name, Text(service.ClientCheck));
+            }
+        }
+    }
+
+    private static string Text(Resource vip) => JsonSerializer.Serialize(vip, ContractJson.Default.Resource);
+
+    private static string? Text(HealthCheck? check) =>
+        check is null ? null : JsonSerializer.Serialize(check, ContractJson.Default.HealthCheck);
+
+    private sealed record Subject(string Group, IpResource Vip, string? Service, string? Check);
+}

@@ -1,0 +1,37 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Server.Tests;
+
+/// <summary>Reports of different ages while the VIP goes from lb1 to lb2.</summary>
+public sealed class HandoverStatusTests
+{
+    [Theory]
+    [InlineData(false, null, null, false)]
+    [InlineData(false, WaitReasons.Start, OrderCause.Move, false)]
+    [InlineData(false, WaitReasons.Start, OrderCause.NodeLost, true)]
+    [InlineData(false, WaitReasons.LeaseGrants, OrderCause.Move, true)]
+    [InlineData(true, null, null, false)]
+    [InlineData(true, WaitReasons.Start, OrderCause.Duplicate, true)]
+    public void An_orderly_handover_is_critical_only_if_it_lasts(bool twice, string? wait, string? cause, bool isCritical)
+    {
+        var first = ClusterView.Judged(Picture(twice, wait, cause), earlier: null);
+        Assert.Equal(isCritical, first.Verdict!.Grade == "bad");
+        Assert.Equal("bad", ClusterView.Judged(first with { At = first.At.AddSeconds(4) }, first.Problems).Verdict!.Grade);
+    }
+
+    [Fact]
+    public void Owners_in_different_views_are_split_brain_at_once() => Assert.Equal(ProblemCode.AddressTwice, ClusterView.Of(
+        Picture(twice: true, null, null).With("lb1", r => r with { Membership = r.Membership with { ViewMembers = ["lb1"] } })).Verdict.Word);
+
+    private static ClusterStatus Picture(bool twice, string? wait, string? cause)
+    {
+        return Pictures.Healthy(Samples.Topology("web"), "lb1").With("lb1", Report)
+            .With("lb2", r => Report(r) with { Placement = [new() { Group = "vip", Target = "lb2", WaitingFor = wait, Cause = cause }] });
+
+        NodeReport Report(NodeReport report) => (twice ? report.Serving() : report) with
+        {
+            Groups = [new() { Group = "vip", State = twice ? GroupState.Started : GroupState.Stopped }],
+        };
+    }
+}
