@@ -102,8 +102,9 @@ public sealed class LiveCluster : IDisposable
         {
             if (new StateMark(_picture.News, _confirmed.FreshAt(now)) is var mark && mark == seen)
                 return null;
-            seen = mark;
             Publish();
+            if (!ClusterView.Of(_snapshots.Now).IsProvisional)
+                seen = mark;
             return _snapshots.Now;
         }
     }

@@ -49,6 +49,8 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
         var what = one.Service ?? one.Address;
         var isTouched = one.IsAltered || one.HasNewCheck || view.OwnerOf(one.Group) != one.Owner || isAffected(one);
         var awaited = runsFor < LongestWait ? new MissingAnswer(IsLost: false, $"{what} has not answered since the change") : null;
+        if (now.Evidence == ServedEvidence.Traffic && one.IsAltered && runsFor < LongestRetry)
+            return awaited; // those connections may be older than the change
         if (one.HasNewCheck ? now.Evidence is ServedEvidence.Port or ServedEvidence.Check : now.Evidence >= one.Evidence)
             return isTouched && view.Status.At - now.At > runsFor ? awaited : null;
         if (isTouched && tests.Find(seen => seen.Result.State == ObservationState.Failed && Counts(one, seen.Result.Test)) is { } failed)

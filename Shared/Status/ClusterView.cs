@@ -97,6 +97,9 @@ public sealed class ClusterView
     /// <value>The tests and the known outages together, for each wanted group with VIPs and each of its services.</value>
     public IReadOnlyList<ClientOutcome> Clients => _clients ??= ClientOutcome.Of(this);
 
+    /// <value>A problem becomes critical if it lasts, so the verdict may change although no report does.</value>
+    public bool IsProvisional => Problems.Any(Handovers.IsPassing);
+
     public Verdict Verdict => _verdict ??= VerdictRules.Of(this);
 
     public static ClusterView Of(ClusterStatus status, DateTimeOffset now) => Views.Of(status, now);

@@ -21,15 +21,21 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
         ArgumentNullException.ThrowIfNull(before);
         var (was, now) = (Subjects(before.Status.Topology).ToLookup(one => (one.Vip.Address, one.Service)), Subjects(after).ToList());
         var (byAddress, byName) = (now.ToLookup(one => (one.Vip.Address, one.Service)), now.ToLookup(one => (one.Vip.Name, one.Service)));
+        var pinged = before.Observers.SelectMany(report => report.Observations ?? [])
+            .Where(seen => seen is { Test: ClientTest.Echo, State: ObservationState.Answered })
+            .SelectMany(seen => seen.Addresses).ToHashSet(StringComparer.Ordinal);
         return
         [
             .. from seen in before.Served.All
                where seen is { State: ServedState.Served, Evidence: > ServedEvidence.Neighbour, Address: not null }
                from old in was[(seen.Address!, seen.Service)].Take(1)
                from next in byAddress[(old.Vip.Address, old.Service)].Concat(byName[(old.Vip.Name, old.Service)]).Take(1)
-               // Traffic comes and goes with the clients, so the nodes' tests may never have passed.
-               where seen.Evidence != ServedEvidence.Traffic && (old.Check is null || next.Check is not null)
-               select new ExpectedAnswer(next.Group, next.Vip.Address, next.Service, seen.Evidence!.Value, before.OwnerOf(old.Group))
+               where next.Check is not null || old.Check is null
+               // Traffic comes and goes with the clients, and another default check may have guessed the wrong port.
+               let isProven = seen.Evidence != ServedEvidence.Traffic && (next.Check is not null || old.Default == next.Default)
+               where isProven || (old.Service is null && pinged.Contains(old.Vip.Address))
+               let evidence = isProven ? seen.Evidence!.Value : ServedEvidence.Ping
+               select new ExpectedAnswer(next.Group, next.Vip.Address, next.Service, evidence, before.OwnerOf(old.Group))
                {
                    IsAltered = Text(old.Vip) != Text(next.Vip),
                    HasNewCheck = old.Check != next.Check,
@@ -40,12 +46,14 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
     private static IEnumerable<Subject> Subjects(ClusterTopology declared)
     {
         var topology = EnabledResources.Of(Secrets.Hide(declared));
-        foreach (var group in topology.Groups.Where(ClientCheck.IsTested))
+        var completed = DefaultClientChecks.Add(topology).Groups;
+        foreach (var (group, derived) in topology.Groups.Zip(completed).Where(both => ClientCheck.IsTested(both.First)))
         {
             var vips = group.Resources.OfType<IpResource>().ToLookup(vip => vip.Address, StringComparer.Ordinal);
             var tested = ClientCheck.VipOf(group, group.ClientCheck?.Address);
             foreach (var vip in vips.SelectMany(alike => alike))
-                yield return new(group.Name, vip, Service: null, vip.Address == tested ? Text(group.ClientCheck) : null);
+                yield return vip.Address != tested ? new(group.Name, vip, Service: null, Check: null)
+                    : new(group.Name, vip, Service: null, Text(group.ClientCheck), Text(derived.ClientCheck));
             foreach (var service in Ipvs.IpvsCompiler.ServicesOf(topology, group).Where(one => ServerHealth.Candidates(one).Any()))
             {
                 if (ClientCheck.VipOf(group, service) is { } address)
@@ -59,5 +67,5 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
     private static string? Text(HealthCheck? check) =>
         check is null ? null : JsonSerializer.Serialize(check, ContractJson.Default.HealthCheck);
 
-    private sealed record Subject(string Group, IpResource Vip, string? Service, string? Check);
+    private sealed record Subject(string Group, IpResource Vip, string? Service, string? Check, string? Default = null);
 }

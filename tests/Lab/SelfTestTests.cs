@@ -40,6 +40,8 @@ public sealed class SelfTestTests : IAsyncLifetime
 
         Real.Kernel.Addresses.Remove(OnLoopback);
         await _cluster.AssertSelfTestAsync(ok: false, "10.77.0.3:80 answers on its own address, but not for 10.77.0.50: the address is missing on lo");
+        var alone = await _cluster.Network["d1"].Do(() => _cluster["d1"].Director.SelfTestAsync("web", "10.77.0.3:80"));
+        Assert.Equal((false, null, 1), (alone.Ok, alone.Error, alone.Findings!.Count));
     }
 
     private void Set(string name, int value) => Real.Do(() =>

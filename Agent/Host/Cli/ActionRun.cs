@@ -80,6 +80,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         var shown = ShownPlan.OnNode(plan with { Notes = request.Kind == OperationKind.Move ? [] : plan.Notes }).WithObstacles();
         if (IsDryRun)
             Terminal.Lines(PlanView.Lines(shown, parsed.GetValue(Flags.AllWarnings)));
+        foreach (var warning in PlanView.Warnings(shown.Plan, parsed.GetValue(Flags.AllWarnings)))
+            Terminal.Note(warning);
         _approval.Enforce(shown);
         if (IsDryRun)
             return false;

@@ -22,7 +22,7 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
     public static IEnumerable<ValidationProblem> Warnings(ClusterView view, Outlook outlook) => (
         from move in outlook.Impacts.Where(IsMove)
         from problem in view.Problems
-        where problem.Code == "routes-differ" ? problem.Subject == move.To
+        where problem.Code == ProblemCode.RoutesDiffer ? problem.Subject == move.To
             : problem.Code == ProblemCode.DeliveryFailed && problem.Subject == move.Group
                 && problem.Nodes.Contains(move.To, StringComparer.Ordinal)
         select problem).Distinct().Select(problem => ValidationProblem.Of("", problem.Code, Sentence.Reported(problem.Message), "warning"));
@@ -35,6 +35,7 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
         var topology = DefaultClientChecks.Add(EnabledResources.Of(view.Status.Topology));
         var trials =
             from check in topology.Groups.Where(ServesWithoutVip).SelectMany(one => ClientCheck.Of(topology, one))
+                .Select(one => DefaultClientChecks.HealthPathBeside(one) ?? one)
             where check.Check.Type is CheckType.Connect or CheckType.Negotiate
             join move in outlook.Impacts.Where(IsMove) on check.Address equals move.Subject
             from addresses in AddressesOf(move).Take(1)

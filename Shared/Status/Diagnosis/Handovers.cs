@@ -37,6 +37,19 @@ internal static class Handovers
             ? Passing(twice, group) with { Severity = ProblemSeverity.Info }
             : twice;
 
+    /// <summary>The members agree on a new view after each restart. Only a portal sees for how long they have been at it.</summary>
+    public static Finding OfView(ClusterView view, Finding headless) => IsYoung(view, headless)
+        && (view.Status.Problems is not null || view.Deciding.Any(r => r.UptimeMs > 0 && r.UptimeMs < Longest.TotalMilliseconds))
+        ? headless with { Severity = ProblemSeverity.Warning }
+        : headless;
+
+    public static bool IsPassing(ClusterProblem problem) => problem is
+    {
+        Severity: < ProblemSeverity.Critical,
+        Code: ProblemCode.GroupDown or ProblemCode.AddressNowhere or ProblemCode.AddressTwice or ProblemCode.GroupTwice
+            or ProblemCode.NoCoordinator,
+    };
+
     private static Finding Passing(Finding finding, GroupView group) =>
         finding with { Message = $"Group {group.Name} is being started or moved.", Remedy = ProblemRemedies.Wait };
 

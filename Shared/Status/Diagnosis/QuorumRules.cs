@@ -19,10 +19,10 @@ internal static class QuorumRules
             yield return twice;
         if (Coordination.HeldUpBy(view.Status.Topology, view.Deciding) is [_, ..] nodes)
         {
-            yield return new(ProblemCode.NoCoordinator, Critical, SubjectKind.Cluster, "",
+            yield return Handovers.OfView(view, new(ProblemCode.NoCoordinator, Critical, SubjectKind.Cluster, "",
                 $"The nodes have quorum but no coordinator, so nothing fails over. Held up by: {Names(nodes)}.",
                 ProblemRemedies.CheckView)
-            { Nodes = nodes, Suspects = nodes.SelectMany(node => Keys(node, NodeWarning.StateUnwritable, NodeWarning.DiskRefuses)) };
+            { Nodes = nodes, Suspects = nodes.SelectMany(node => Keys(node, NodeWarning.StateUnwritable, NodeWarning.DiskRefuses)) });
         }
 
         if (QuorumChange.Pending(view, view.Status.Topology) is { } change)

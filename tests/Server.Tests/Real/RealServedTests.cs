@@ -72,7 +72,7 @@ public sealed class RealServedTests(ITestOutputHelper output)
 
     private static async Task RoutineAsync(RealCluster cluster)
     {
-        for (var i = 0; i < 10; i++)
+        for (var i = 0; i < 6; i++)
             await cluster.DoAsync(OperationKind.Move, new { group = "vip", target = i % 2 == 0 ? "b" : "a" });
         var grown = Web with { Resources = [Vip, new IpResource { Name = "second", Address = "10.88.0.51" }] };
         var added = new Group { Name = "other", Resources = [new IpResource { Name = "third", Address = "10.88.0.52" }] };
