@@ -55,8 +55,8 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
             return isTouched && view.Status.At - now.At > runsFor ? awaited : null;
         if (isTouched && tests.Find(seen => seen.Result.State == ObservationState.Failed && Counts(one, seen.Result.Test)) is { } failed)
         {
-            return new(runsFor >= LongestRetry,
-                $"{what} was served before the change, and now fails its test on {failed.Node}: {Sentence.Reported(failed.Result.Detail)}");
+            return new(runsFor >= LongestRetry, $"{what} was served before the change, "
+                + $"and now fails its test on {failed.Node}: {Sentence.Reported(failed.Result.Detail)}");
         }
 
         if (tests.Exists(seen => seen.Result is { State: ObservationState.Pending, Test: not ClientTest.Neighbour }))

@@ -22,7 +22,8 @@ public sealed class HandoverStatusTests
 
     [Fact]
     public void Owners_in_different_views_are_split_brain_at_once() => Assert.Equal(ProblemCode.AddressTwice, ClusterView.Of(
-        Picture(twice: true, null, null).With("lb1", r => r with { Membership = r.Membership with { ViewMembers = ["lb1"] } })).Verdict.Word);
+        Picture(twice: true, null, null).With("lb1", r => r with { Membership = r.Membership with { ViewMembers = ["lb1"] } }))
+        .Verdict.Word);
 
     private static ClusterStatus Picture(bool twice, string? wait, string? cause)
     {

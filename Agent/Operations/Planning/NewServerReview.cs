@@ -38,7 +38,8 @@ internal sealed class NewServerReview(INodeChannel channel, ClusterView view)
             return null;
         var health = view.HealthOf(service.Declared.Name);
         var others = await Task.WhenAll(ServerHealth.Candidates(service.Declared).Where(other => other != server
-            && other.Forwarding == server.Forwarding && health.StateOf(service.Declared, other) == CheckState.Up).Take(2).Select(TestAsync));
+            && other.Forwarding == server.Forwarding && health.StateOf(service.Declared, other) == CheckState.Up)
+            .Take(2).Select(TestAsync));
         return (others.Any(result => result?.Ok == true), Sentence.Join(findings.Select(Sentence.Reported)));
 
         Task<CommandResult?> TestAsync(RealServer one) => channel.AskAsync(service.Director!.Node,

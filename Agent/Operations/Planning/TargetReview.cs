@@ -25,7 +25,8 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
         where problem.Code == ProblemCode.RoutesDiffer ? problem.Subject == move.To
             : problem.Code == ProblemCode.DeliveryFailed && problem.Subject == move.Group
                 && problem.Nodes.Contains(move.To, StringComparer.Ordinal)
-        select problem).Distinct().Select(problem => ValidationProblem.Of("", problem.Code, Sentence.Reported(problem.Message), "warning"));
+        select problem).Distinct()
+        .Select(problem => ValidationProblem.Of("", problem.Code, Sentence.Reported(problem.Message), "warning"));
 
     /// <summary>The same, with a stop for each move to a node that fails.</summary>
     public async Task<Outlook> CorrectAsync(Outlook outlook, CancellationToken cancellationToken)

@@ -18,7 +18,7 @@ internal static class Handovers
             ? Passing(down, group) with { Severity = ProblemSeverity.Warning }
             : down;
 
-    /// <summary>A VIP that the owner does not know yet, or is appending, has never served. A node lists all VIPs of its revision.</summary>
+    /// <summary>A VIP that the owner does not know yet, or is appending, has never served.</summary>
     public static Finding OfAddress(ClusterView view, GroupView group, Finding gap)
     {
         var owner = view.ReportOf(group.Owners[0])!;

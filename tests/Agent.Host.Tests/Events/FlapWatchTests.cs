@@ -60,7 +60,7 @@ public sealed class FlapWatchTests
     [Fact]
     public void A_pulled_cable_is_one_failure()
     {
-        var vip = new Dictionary<string, string>(StringComparer.Ordinal) { ["group"] = "web", ["condition"] = "vip", ["resource"] = "vip" };
+        Dictionary<string, string> vip = new(StringComparer.Ordinal) { ["group"] = "web", ["condition"] = "vip", ["resource"] = "vip" };
         for (var pulls = 1; pulls <= 3; pulls++)
         {
             Assert.Empty(_watch.Warnings());

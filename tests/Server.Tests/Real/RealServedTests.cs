@@ -18,7 +18,8 @@ public sealed class RealServedTests(ITestOutputHelper output)
     [RootFact]
     public async Task A_firewall_on_the_standby_is_in_the_plan_and_a_rollback_returns_the_VIP()
     {
-        await using var cluster = await StartAsync("80");
+        await using var cluster = new RealCluster();
+        await StartAsync(cluster, "80");
         Assert.Equal(ImpactEffect.Move, await EffectOfStandbyAsync(cluster));
         cluster.Agents.Run(2, Firewall);
         Assert.Equal(OperationState.RolledBack, await TryAsync(cluster, Web with { Preferences = [new("b", 100)], PreferredOnly = true }));
@@ -34,7 +35,8 @@ public sealed class RealServedTests(ITestOutputHelper output)
     [RootFact]
     public async Task An_address_or_a_port_that_does_not_answer_is_rolled_back()
     {
-        await using var cluster = await StartAsync("10.88.0.50:80");
+        await using var cluster = new RealCluster();
+        await StartAsync(cluster, "10.88.0.50:80");
         Assert.Equal(ImpactEffect.Move, await EffectOfStandbyAsync(cluster));
         Assert.Equal(OperationState.RolledBack, await TryAsync(cluster, Web with { Resources = [Vip with { Address = "10.88.0.51" }] }));
         await ServedAsync(cluster);
@@ -46,7 +48,8 @@ public sealed class RealServedTests(ITestOutputHelper output)
     [RootFact]
     public async Task Moves_new_VIPs_and_restarts_raise_no_alarm()
     {
-        await using var cluster = await StartAsync("80");
+        await using var cluster = new RealCluster();
+        await StartAsync(cluster, "80");
         var (work, alarms) = (Task.Run(() => RoutineAsync(cluster)), new HashSet<string>(StringComparer.Ordinal));
         while (!work.IsCompleted)
         {
@@ -85,14 +88,12 @@ public sealed class RealServedTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task<RealCluster> StartAsync(string listen)
+    private static async Task StartAsync(RealCluster cluster, string listen)
     {
-        var cluster = new RealCluster();
         cluster.Topology = cluster.Topology with { Groups = [Web], VirtualServices = [] };
         Serve(cluster.Agents, listen);
         await cluster.StartAsync();
         await ServedAsync(cluster);
-        return cluster;
     }
 
     private static Task<ClusterStatus> ServedAsync(RealCluster cluster) => cluster.UntilAsync(
