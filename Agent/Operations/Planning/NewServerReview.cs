@@ -23,8 +23,8 @@ internal sealed class NewServerReview(INodeChannel channel, ClusterView view)
     {
         var results = await Task.WhenAll(
             from added in servers
-            join service in view.Services on added.Service equals service.Declared.Name
-            where service.Director is not null
+            from service in view.Services
+            where service.Declared.Name == added.Service && service.Director is not null
             from server in service.Declared.RealServers
             where IpvsCompiler.ServerName(service.Declared, server) == added.Server
             select JudgeAsync(service, server, cancellationToken));

@@ -38,7 +38,8 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
             from check in topology.Groups.Where(ServesWithoutVip).SelectMany(one => ClientCheck.Of(topology, one))
                 .Select(one => DefaultClientChecks.HealthPathBeside(one) ?? one)
             where check.Check.Type is CheckType.Connect or CheckType.Negotiate
-            join move in outlook.Impacts.Where(IsMove) on check.Address equals move.Subject
+            from move in outlook.Impacts.Where(IsMove)
+            where move.Subject == check.Address
             from addresses in AddressesOf(move).Take(1)
             let test = check.Check with { Address = null, Port = check.Port }
             // Many groups in front of one proxy cost it one request.

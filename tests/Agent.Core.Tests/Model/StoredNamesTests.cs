@@ -40,7 +40,7 @@ public sealed class StoredNamesTests
         Assert.Equal(
             ["leaseEnd", "longestLeaseEnd", "highestTerm", "standby", "ping", "watchdog", "promises", "peers", "groups", "wishes"],
             Names(json));
-        Assert.Equal(["node", "packet", "heardAt", "echoedSentAt"], Names(json["peers"]![0]!));
+        Assert.Equal(["node", "packet", "heardAt", "echoedSentAt", "pathsIn", "pathsOut"], Names(json["peers"]![0]!));
         Assert.Equal(["group", "state", "attempt", "obeyedTerm", "obeyedNumber", "failCount", "failedAt", "error", "eligibility"],
             Names(json["groups"]![0]!));
     }

@@ -134,6 +134,7 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         _hosts.WaitForStatus(1, "b DOWN");
         Assert.Contains("This host is b", Agent(2, $"join < {secret}"));
         _hosts.Start(2);
+        _hosts.Until(() => _hosts.TryReport(2)?.Membership.ViewMembers.Count == 2, "b does not join");
         _hosts.WaitForOwner(1);
         Apply(2, Agent(2, "export") + "timing: { deadtimeMs: 8000 }"); // for a busy machine
         return secret;
