@@ -18,6 +18,9 @@ public sealed record ClientConnection(IPEndPoint Vip, IPEndPoint Client, Connect
     /// <value>It was opened after the previous sample.</value>
     public bool IsNew { get; init; }
 
+    /// <value>How many connections it stands for.</value>
+    public int Weight { get; init; } = 1;
+
     /// <value>The bytes that the client has acknowledged. IPVS does not count them.</value>
     public ulong Delivered { get; init; }
 }
@@ -27,8 +30,8 @@ public enum ConnectionProgress
     /// <summary>The server has sent nothing, or the connection was reset.</summary>
     Idle,
 
-    /// <summary>The client has not completed the handshake.</summary>
-    HalfOpen,
+    /// <summary>The client has not completed the handshake, or acknowledged the first data.</summary>
+    Unconfirmed,
 
     /// <summary>The client acknowledges nothing, despite retransmissions.</summary>
     Stalled,

@@ -13,8 +13,8 @@ public sealed record TrafficReport(string Group, string Address, int Port)
     /// <value>Many hang in the handshake or in retransmissions.</value>
     public bool Stalls { get; init; }
 
-    /// <value>The owner has lost its routes to the clients behind routers.</value>
-    public bool HasNoRoute { get; init; }
+    /// <value>The network of the latest clients behind a router, if the owner has lost its route to all of them.</value>
+    public string? LostRoute { get; init; }
 }
 
 /// <summary>One route of a node that may hold a VIP.</summary>

@@ -7,11 +7,11 @@ namespace ClusterPortal.Shared.Status;
 internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport Owner, TrafficReport Port)> seen)
 {
     /// <summary>Clients get what the test does not. A proxy without servers completes connections too, but sends only an error.</summary>
-    public bool Contradicts(VipObservation failure) => At(failure.Port).Any(one => !one.Port.Stalls && failure switch
-    {
-        { Test: not ClientTest.Check } or { Failure: TestFailure.Unreachable or TestFailure.Refused } => one.Port.Completes,
-        _ => one.Port.Delivers,
-    });
+    /// <param name="isGuess">The clients may use another port than the test.</param>
+    public bool Contradicts(VipObservation failure, bool isGuess = false) =>
+        failure.Test != ClientTest.Check || failure.Failure.MayBeFirewall()
+        ? At(isGuess ? null : failure.Port).Any(one => one.Port is { Completes: true, Stalls: false })
+        : At(failure.Port).Any(one => one.Port is { Delivers: true, Stalls: false });
 
     /// <summary>The status as the clients' connections alone show it.</summary>
     public ServedStatus Served(ServedStatus status, Sentence message) => status with
@@ -27,9 +27,13 @@ internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport O
     {
         if (seen.Count == 0 || tested.State == ServedState.NotServed)
             return tested;
-        var completing = Owners(port, one => one is { Completes: true, HasNoRoute: false });
-        if (Owners(port, one => one.HasNoRoute) is [_, ..] cutOff && completing.Count == 0)
-            return Failing(ServedState.NotServed, cutOff, $"{Some(cutOff)} has lost its route to the clients.");
+        var completing = Owners(port, one => one.Completes);
+        if (Owners(port: null, one => one.LostRoute is not null) is [_, ..] cutOff)
+        {
+            return Failing(seen.Any(one => one.Port.Completes) ? ServedState.Unverified : ServedState.NotServed, cutOff,
+                $"{Some(cutOff)} has lost its route to the clients.");
+        }
+
         if (Owners(port, one => one.Stalls) is [_, ..] stalling)
         {
             var stalls = (Sentence)$"Many connections of clients stall, as seen by {Some(stalling)}.";

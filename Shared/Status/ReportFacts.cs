@@ -13,6 +13,8 @@ public static class ReportFacts
     public static bool HasFailed(this GroupReport report) =>
         report is { FailCount: > 0 } or { RunsUpTo: null, State: GroupState.Failed } or { RunsUpTo: null, Error: not null };
 
+    public static bool MayBeFirewall(this TestFailure? failure) => failure is TestFailure.Unreachable or TestFailure.Refused;
+
     /// <summary>A cleanup has something to clear. A failed stop blocks the group without raising its fail count.</summary>
     public static bool NeedsCleanup(this GroupReport report) =>
         report.HasFailed() || report is { State: GroupState.Blocked } or { CopyAdopted: true };
@@ -62,8 +64,8 @@ public static class ReportFacts
         ArgumentNullException.ThrowIfNull(report);
         return report.Groups.Any(g => g.Group == group && g.NeedsCleanup())
             || report.Conditions.Any(c => c.Group == group && c.IsYield())
-            || (report.Observations ?? []).Any(seen => seen.Group == group && seen is { Owner: not null, Failure: not TestFailure.Error })
-            || (report.Traffic ?? []).Any(port => port.HasNoRoute && port.Group == group)
+            || (report.Observations ?? []).Any(seen => seen.Group == group && seen.Owner is not null && seen.Failure.MayBeFirewall())
+            || (report.Traffic ?? []).Any(port => port.LostRoute is not null && port.Group == group)
             || report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Flapping && GroupOfFlap(warning) == group);
     }
 

@@ -7,11 +7,19 @@ namespace ClusterPortal.Shared.Status;
 /// <summary>Compares the routes by which the nodes that may run a group would answer its clients.</summary>
 public static class RouteComparison
 {
-    /// <summary>A route of a peer to a network that this node cannot reach; null: there is none.</summary>
-    public static (string Peer, RouteReport Route)? Lacking(ClusterView view, GroupView group, string node)
+    /// <summary>The node has the routes that its peers need, and those that the owner has lost.</summary>
+    public static bool ReachesClients(ClusterView view, GroupView group, string node)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(group);
+        return view.ReportOf(node)?.Routes is not { } own || (Lacking(view, group, node) is null
+            && !view.Deciding.SelectMany(report => report.Traffic ?? [])
+                .Any(port => port.Group == group.Name && IPNetwork.TryParse(port.LostRoute, out var lost) && Best(own, lost) is []));
+    }
+
+    /// <summary>A route of a peer to a network that this node cannot reach; null: there is none.</summary>
+    internal static (string Peer, RouteReport Route)? Lacking(ClusterView view, GroupView group, string node)
+    {
         foreach (var (peer, route, own) in Pairs(view, group, node))
         {
             if (own.Count == 0)

@@ -18,7 +18,7 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         if (group.ClientCheck is null
             && !own.Exists(s => s.Result is { Test: ClientTest.Check } and ({ Worked: true } or { State: ObservationState.Pending })))
             own.RemoveAll(s => s.Result is { Test: ClientTest.Check, State: not ObservationState.Answered });
-        var port = own.Max(s => s.Result.Port);
+        var port = group.ClientCheck is null ? null : own.Max(s => s.Result.Port);
         if (own.Select(s => (ClientTest?)s.Result.Test).Max() is not ClientTest.Check)
             own.AddRange(checks);
         return clients.Correct(Weigh(group.Name, own, group.ClientCheck), port);
@@ -59,7 +59,7 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         if (lost.Exists(IsProbe) ? answered.Exists(IsProbe) : answered.Count > 0)
             return Served(group, answered, [.. lost.Union(errors)], declared);
         if (lost.Count > 0 && (answered.Count > 0 || !IsOnlyPingLost(lost)))
-            return NotServed(group, answered, lost);
+            return NotServed(group, answered, lost, declared);
         if (errors.Count > 0)
             return Suspect(group, errors, $"Its client check fails on {Some(Nodes(errors))}: {DetailOf(errors)}.");
         return lost.Count > 0
@@ -92,13 +92,13 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         };
     }
 
-    private ServedStatus NotServed(string group, List<Sighting> answered, List<Sighting> lost)
+    private ServedStatus NotServed(string group, List<Sighting> answered, List<Sighting> lost, HealthCheck? declared)
     {
         var (failing, detail) = (Some(Nodes(lost)), DetailOf(lost));
         var message = answered.Count == 0 ? (Sentence)$"It no longer answers {failing}: {detail}."
             : $"It answers {Some(Nodes(answered))}, but no longer {failing}: {detail}.";
         var status = Decided(group, ServedState.NotServed, lost, message) with { AnsweredFor = Nodes(answered), FailsFor = Nodes(lost) };
-        return lost.TrueForAll(s => !IsProbe(s) && clients.Contradicts(s.Result))
+        return lost.TrueForAll(s => !IsProbe(s) && clients.Contradicts(s.Result, isGuess: declared is null && s.Result.Service is null))
             ? clients.Served(status, $"Clients complete connections, but it no longer answers {failing}: {detail}.")
             : status;
     }

@@ -23,7 +23,7 @@ public sealed class ClientTrafficTests
         using Socket first = Connect(), second = Connect();
         var opened = new HashSet<IPEndPoint>();
         Wait.Until(() => Read().Where(one => (one.IsNew && opened.Add(one.Client)) || opened.Contains(one.Client))
-                .Select(one => one.Progress).Order().ToList() is [ConnectionProgress.HalfOpen, ConnectionProgress.Completed],
+                .Select(one => one.Progress).Order().ToList() is [ConnectionProgress.Unconfirmed, ConnectionProgress.Completed],
             "one of two connections is complete");
 
         IReadOnlyList<ClientConnection> Read() => cluster.Network["d1"].Do(() => reader.Connections(new HashSet<IPAddress> { vip }, true));

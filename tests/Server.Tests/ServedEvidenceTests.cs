@@ -48,8 +48,20 @@ public sealed class ServedEvidenceTests
     {
         Assert.Equal("traffic", View(Check with { State = Local }, Small).Verdict.Data["evidence"]);
         Assert.Equal("stalls", View(Check, Small with { Stalls = true }).Verdict.Data["reason"]);
-        var verdict = View(Check, Small with { HasNoRoute = true }).Verdict;
+        var lost = Small with { LostRoute = Default.Network };
+        Assert.Equal("warn", View(Check, lost).Verdict.Grade);
+        var verdict = View(Check, lost with { Completes = false }).Verdict;
         Assert.Equal(("not-served", "no-route"), (verdict.Word, verdict.Data["reason"]));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_standby_helps_only_if_it_has_the_route_that_the_owner_has_lost(bool hasIt)
+    {
+        var view = ClusterView.Of(View(Check, Small with { LostRoute = "10.0.0.0/8" }).Status
+            .With("lb2", r => r with { Routes = hasIt ? [Link, Default] : [Link] }));
+        Assert.Equal(hasIt, RouteComparison.ReachesClients(view, view.Group("vip")!, "lb2"));
     }
 
     [Fact]

@@ -6,20 +6,19 @@ namespace ClusterPortal.Agent.Linux.Reach;
 internal sealed class ConnectionSample
 {
     private HashSet<(IPEndPoint, IPEndPoint)>? _known;
-    private bool _wasWhole;
 
-    /// <summary>The last reading shows that the connection was not open.</summary>
-    public bool Lacked(ClientConnection one) => _wasWhole && !_known!.Contains((one.Vip, one.Client));
+    public bool WasWhole { get; private set; }
+
+    public bool Had(ClientConnection one) => _known?.Contains((one.Vip, one.Client)) == true;
 
     public List<ClientConnection> Next(List<ClientConnection> reading, bool isWhole)
     {
         // When connections end, a reading gets further into the table than the last one did. What it finds there may be old.
-        var end = _known is null ? 0 : _wasWhole ? reading.Count : reading.FindLastIndex(one => _known.Contains((one.Vip, one.Client)));
-        List<ClientConnection> marked =
-            [.. reading.Select((one, i) => i < end && !_known!.Contains((one.Vip, one.Client)) ? one with { IsNew = true } : one)];
-        (_known, _wasWhole) = ([.. reading.Select(one => (one.Vip, one.Client))], isWhole);
+        var end = _known is null ? 0 : WasWhole ? reading.Count : reading.FindLastIndex(Had);
+        List<ClientConnection> marked = [.. reading.Select((one, i) => i < end && !Had(one) ? one with { IsNew = true } : one)];
+        (_known, WasWhole) = ([.. reading.Select(one => (one.Vip, one.Client))], isWhole);
         return marked;
     }
 
-    public void Clear() => (_known, _wasWhole) = (null, false);
+    public void Clear() => (_known, WasWhole) = (null, false);
 }

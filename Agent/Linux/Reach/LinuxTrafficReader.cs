@@ -16,7 +16,7 @@ public sealed class LinuxTrafficReader : ITrafficReader
     private const int MostRoutes = 1_024;
     private const uint EndedSockets = (1 << 0) | (1 << 2); // SKNLGRP_INET_TCP_DESTROY and SKNLGRP_INET6_TCP_DESTROY
     private const ushort Info = 2; // INET_DIAG_INFO, which is a struct tcp_info
-    private const int RetransmitsAt = 2, AcknowledgedAt = 120; // tcpi_retransmits and tcpi_bytes_acked
+    private const uint Closing = (1 << 9) | (1 << 11); // LAST_ACK and CLOSING: the client has given up, and data is still unsent
     private const byte SynReceived = 3;
 
     /// <summary>Under heavy traffic the kernel sends its notices only for this part of each reading.</summary>
@@ -69,15 +69,20 @@ public sealed class LinuxTrafficReader : ITrafficReader
             _ = _notices.Receive(out var datagram); // empty after an overflow
             foreach (var message in new NetlinkMessages(datagram))
             {
-                if (Read(message, vips) is { } one)
-                    ended.Add(one with { IsNew = _ipv4.Lacked(one) && _ipv6.Lacked(one) });
+                if (Read(message, out var info) is { } one && vips.Contains(one.Vip.Address))
+                    ended.Add(one with { IsNew = IsNew(one, info) });
             }
         }
 
-        if (count >= heavy)
-            EndNotices();
-        return ended;
+        if (count < heavy)
+            return ended;
+        EndNotices();
+        return ended.ConvertAll(one => one with { Weight = (int)(TimeSpan.FromSeconds(1) / Glance) });
     }
+
+    /// <summary>If the last reading was cut short, a connection that has just had its only request counts as new.</summary>
+    private bool IsNew(ClientConnection ended, TcpInfo info) => !_ipv4.Had(ended) && !_ipv6.Had(ended)
+        && ((_ipv4.WasWhole && _ipv6.WasWhole) || info is { DataSegmentsIn: > 0 and <= 5, LastDataMs: < 2_000 });
 
     private List<ClientConnection> Open(byte family, ConnectionSample sample, IReadOnlySet<IPAddress> vips)
     {
@@ -91,11 +96,11 @@ public sealed class LinuxTrafficReader : ITrafficReader
                     Family = family,
                     Protocol = SocketMessage.Tcp,
                     Extensions = 1 << (Info - 1),
-                    States = SocketMessage.OpenStates,
+                    States = SocketMessage.OpenStates | Closing,
                 });
             }
-        }, message => Read(message, vips), MostConnections);
-        return sample.Next(open, isWhole);
+        }, message => Read(message, out _), MostConnections);
+        return sample.Next(open, isWhole).FindAll(one => vips.Contains(one.Vip.Address));
     }
 
     private List<ClientConnection> Balanced(IReadOnlySet<IPAddress> vips)
@@ -107,30 +112,44 @@ public sealed class LinuxTrafficReader : ITrafficReader
             .Where(one => one is { Protocol: "TCP", Client.Port: > 0 } && vips.Contains(one.Virtual.Address))
             .Select(one => new ClientConnection(one.Virtual, one.Client, one.State switch
             {
-                "SYN_RECV" => ConnectionProgress.HalfOpen,
+                "SYN_RECV" => ConnectionProgress.Unconfirmed,
                 "ESTABLISHED" or "FIN_WAIT" or "TIME_WAIT" or "CLOSE_WAIT" or "LAST_ACK" => ConnectionProgress.Completed,
                 _ => ConnectionProgress.Idle,
             }));
         return _balanced.Next([.. open], isWhole: lines.Count < MostConnections);
     }
 
-    private static unsafe ClientConnection? Read(NetlinkMessage message, IReadOnlySet<IPAddress> vips)
+    private static unsafe ClientConnection Read(NetlinkMessage message, out TcpInfo info)
     {
         var socket = message.Header<SocketMessage.Answer>();
-        if (socket.Local is not { } vip || !vips.Contains(vip.Address))
-            return null;
-        var (retransmits, acknowledged) = (0, 0UL);
+        info = default;
         foreach (var attribute in message.Attributes(sizeof(SocketMessage.Answer)))
         {
-            if (attribute.Type == Info && attribute.Value.Length >= AcknowledgedAt + sizeof(ulong))
-                (retransmits, acknowledged) =
-                    (attribute.Value[RetransmitsAt], MemoryMarshal.Read<ulong>(attribute.Value[AcknowledgedAt..]));
+            if (attribute.Type == Info && attribute.Value.Length >= sizeof(TcpInfo))
+                info = MemoryMarshal.Read<TcpInfo>(attribute.Value);
         }
 
-        var progress = socket.State == SynReceived ? ConnectionProgress.HalfOpen
-            : retransmits >= 2 ? ConnectionProgress.Stalled
-            : acknowledged > 2 ? ConnectionProgress.Completed // SYN and FIN count as a byte each
-            : ConnectionProgress.Idle;
-        return new(vip, socket.Remote, progress) { Delivered = acknowledged };
+        var progress = info switch
+        {
+            _ when socket.State == SynReceived => ConnectionProgress.Unconfirmed,
+
+            // The host's own firewall causes a back-off without retransmissions. So does a slow reader, but only with a full window.
+            { Retransmits: >= 2 } or { BackOff: >= 2, Acknowledged: < 8_192 } => ConnectionProgress.Stalled,
+            { Acknowledged: > 2 } => ConnectionProgress.Completed, // SYN and FIN count as a byte each
+            _ when socket.WriteQueue > 1 => ConnectionProgress.Unconfirmed,
+            _ => ConnectionProgress.Idle,
+        };
+        return new(socket.Local, socket.Remote, progress) { Delivered = info.Acknowledged };
+    }
+
+    /// <summary>Some fields of struct tcp_info (linux/tcp.h).</summary>
+    [StructLayout(LayoutKind.Explicit)]
+    private struct TcpInfo
+    {
+        [FieldOffset(2)] public byte Retransmits;
+        [FieldOffset(4)] public byte BackOff;
+        [FieldOffset(52)] public uint LastDataMs;
+        [FieldOffset(120)] public ulong Acknowledged;
+        [FieldOffset(152)] public uint DataSegmentsIn;
     }
 }

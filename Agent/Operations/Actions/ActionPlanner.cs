@@ -140,7 +140,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         {
             Nodes = failed,
             Command = new(default, request.Kind, group),
-            WaitsFor = now => failed.Where(n => NeedsCleanup(now, n, group) || GroupOn(now, n, group)?.State == GroupState.Stopping)
+            WaitsFor = now => failed.Where(n => IsUncleared(now, n, group) || GroupOn(now, n, group)?.State == GroupState.Stopping)
                 .Select(n => (Sentence)$"{n} has not cleared the failure yet").FirstOrDefault(),
         });
     }
@@ -227,6 +227,10 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private static GroupReport? GroupOn(ClusterStatus now, string node, string group) =>
         Report(now, node)?.Groups.FirstOrDefault(g => g.Group == group);
+
+    /// <summary>A client test may fail anew as soon as the group has started.</summary>
+    private static bool IsUncleared(ClusterStatus now, string node, string group) =>
+        now.Nodes.FirstOrDefault(n => n.Name == node)?.Report is { } report && (report with { Observations = null }).NeedsCleanup(group);
 
     private static bool NeedsCleanup(ClusterStatus now, string node, string group) =>
         now.Nodes.FirstOrDefault(n => n.Name == node)?.Report?.NeedsCleanup(group) == true;

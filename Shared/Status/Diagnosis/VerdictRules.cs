@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
 namespace ClusterPortal.Shared.Status.Diagnosis;
@@ -51,7 +52,7 @@ internal static class VerdictRules
         }
 
         if (word is "healthy" or "on-standby" or "node-lost" && data.GetValueOrDefault("reason") != "not-balanced")
-            AddEvidence(view.Served.All, data);
+            AddEvidence(view, data);
         if (word is ProblemCode.NoQuorum or "split" && view.Reports.Any(r => !r.Membership.Quorate && r.Addresses.Any(IsAnycast)))
             data["reason"] = "active-active";
         var grade = worst is null ? "good"
@@ -61,8 +62,9 @@ internal static class VerdictRules
     }
 
     /// <summary>The absence of a known fault does not show that clients are served. Only an observer's answer does.</summary>
-    private static void AddEvidence(IReadOnlyList<ServedStatus> all, Dictionary<string, string> data)
+    private static void AddEvidence(ClusterView view, Dictionary<string, string> data)
     {
+        var all = view.Served.All;
         var open = all.Where(one => one.State != ServedState.Served || one.LossyFor.Count > 0)
             .Select(one => one.Service ?? one.Address!).ToList();
         if (open.Count > 0)
@@ -76,8 +78,14 @@ internal static class VerdictRules
             (data["clients"], data["observers"]) = ("served", Some(all.SelectMany(s => s.AnsweredFor).Distinct(StringComparer.Ordinal)));
             if (weakest is { } shown and not ServedEvidence.Check)
                 data["evidence"] = shown == ServedEvidence.HealthPath ? "health-path" : shown.ToString().ToLowerInvariant();
+            else if (view.Groups.Where(g => g.IsWanted).SelectMany(g => ClientCheck.Of(view.Status.Topology, g.Enabled)).Any(IsRare))
+                data["evidence"] = "rare-check";
         }
     }
+
+    /// <summary>Its answer may be too old to say what clients get now.</summary>
+    private static bool IsRare(ClientCheck one) =>
+        one.Check.Type is CheckType.Negotiate or CheckType.Command && one.Interval.TotalMilliseconds > DefaultClientChecks.IntervalMs;
 
     private static bool IsAnycast(AddressReport vip) => vip is { Anycast: true, Set: true };
 

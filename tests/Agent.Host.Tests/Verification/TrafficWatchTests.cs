@@ -42,22 +42,22 @@ public sealed class TrafficWatchTests
     public void Handshakes_that_hang_count_if_they_are_many_and_a_large_share(int hanging, int answered, bool stalls)
     {
         using var owner = new Owner();
-        var open = Enumerable.Range(1, hanging).Select(port => Client(port) with { Progress = ConnectionProgress.HalfOpen }).ToList();
+        var open = Enumerable.Range(1, hanging).Select(port => Client(port) with { Progress = ConnectionProgress.Unconfirmed }).ToList();
         Assert.False(owner.Read([.. open, .. Enumerable.Range(1_000, answered).Select(port => Client(port))])?.Stalls ?? false);
         owner.Wait(1);
         Assert.Equal(stalls, owner.Read([.. open.Select(one => one with { IsNew = false })])?.Stalls ?? false);
-        Assert.Null(owner.Wait(5));
+        Assert.Null(owner.Wait(15));
     }
 
     [Fact]
     public void A_lost_route_to_recent_clients_counts_until_it_returns_and_a_ban_does_not()
     {
         using var owner = new Owner();
-        owner.Read(Client(1));
+        owner.Read(Client(1), Client(2), Client(3));
         owner.Table = [Link, Default, new(IPNetwork.Parse(Far + "/32"), null, null, Blocks: true)];
         Assert.Null(owner.Wait(3));
         owner.Table = [Link];
-        Assert.True(owner.Wait(600)?.HasNoRoute);
+        Assert.Equal("0.0.0.0/0", owner.Wait(600)?.LostRoute);
         owner.Table = [Link, Default];
         Assert.Null(owner.Wait(1));
         owner.Table = [Link];

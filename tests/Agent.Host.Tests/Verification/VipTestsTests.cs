@@ -26,7 +26,7 @@ public sealed class VipTestsTests : IVipClient
     private Instant _now = new(TimeSpan.TicksPerDay);
     private ulong _frames;
     private bool _isSilent;
-    private string _owner = "a";
+    private string? _owner;
     private Func<string?, CheckOutcome?> _outcome = _ => Passing;
 
     public VipTestsTests()
@@ -53,6 +53,7 @@ public sealed class VipTestsTests : IVipClient
     [Fact]
     public void Only_an_answer_or_a_cleanup_ends_a_failure_and_another_path_has_no_history()
     {
+        _owner = "a";
         Rounds(1, answered: true);
         _path = Direct with { IsLocal = true };
         Assert.Equal([ObservationState.Local], Rounds(1, answered: true));
@@ -78,6 +79,7 @@ public sealed class VipTestsTests : IVipClient
     [Fact]
     public void A_new_owner_is_asked_at_once_and_may_always_have_dropped_ping()
     {
+        _owner = "a";
         Rounds(1, answered: true);
         (_owner, _answers) = ("c", query => !query.IsEcho);
         Play(5);

@@ -73,7 +73,7 @@ public sealed class ReportedFaultTests
             Observations = [new("vip", ClientTest.Echo, ObservationState.Answered) { Addresses = [Vip], Lossy = true }],
         }),
         ["TrafficReport.Stalls"] = ("partly-served", r => r with { Traffic = [new("vip", Vip, 80) { Stalls = true }] }),
-        ["TrafficReport.HasNoRoute"] = ("not-served", r => r with { Traffic = [new("vip", Vip, 80) { HasNoRoute = true }] }),
+        ["TrafficReport.LostRoute"] = ("not-served", r => r with { Traffic = [new("vip", Vip, 80) { LostRoute = "0.0.0.0/0" }] }),
         ["VipObservation.LinkSilent"] = ("link-silent", r => r with
         {
             Observations = [new("vip", ClientTest.Echo, ObservationState.Failed) { Addresses = [Vip], Worked = true, LinkSilent = true }],

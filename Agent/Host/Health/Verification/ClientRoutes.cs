@@ -12,12 +12,15 @@ namespace ClusterPortal.Agent.Host.Health.Verification;
 internal sealed class ClientRoutes
 {
     private const int MostRoutes = 128;
-    private const int ClientsKept = 8;
+    private const int ClientsKept = 32;
+
+    /// <summary>An administrator's session over a VPN is no service.</summary>
+    private const int LeastConnections = 3;
 
     /// <summary>A route whose clients had gone before it was removed is no loss.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<IPAddress, (Queue<IPAddress> Clients, Instant At)> _byVip = [];
+    private readonly Dictionary<IPAddress, (Queue<IPAddress> Clients, IPNetwork Network, Instant At)> _byVip = [];
     private readonly HashSet<IPNetwork> _used = [];
     private List<HostRoute>? _routes;
     private HashSet<IPAddress> _vips = [];
@@ -42,12 +45,12 @@ internal sealed class ClientRoutes
     public void Update(IReadOnlyList<HostRoute>? routes, IReadOnlySet<IPAddress> held, Instant now)
     {
         // A route that blocks one host is a ban, and one without a gateway is a VIP's or a container's.
-        _routes = routes?.Where(route =>
-            (route.Gateway is not null || !IsHost(route.Network)) && !route.Network.BaseAddress.IsIPv6LinkLocal)
-            .Distinct().OrderBy(route => (-route.Network.PrefixLength, route.Blocks)).ToList() is { Count: <= MostRoutes } few
-                ? few : null;
+        var telling = routes?.Where(one => (one.Gateway is not null || !IsHost(one.Network)) && !one.Network.BaseAddress.IsIPv6LinkLocal)
+            .Distinct().OrderBy(one => (-one.Network.PrefixLength, one.Blocks)).ToList();
+        _routes = telling?.Count <= MostRoutes ? telling : null;
         _used.RemoveWhere(network => _routes?.Exists(route => route.Network == network) == false);
-        foreach (var (vip, _) in _byVip.Where(one => !held.Contains(one.Key) || (now - one.Value.At > Recent && !IsLost(one.Key))))
+        foreach (var (vip, _) in _byVip.Where(one =>
+            !held.Contains(one.Key) || (now - one.Value.At > Recent && LostRoute(one.Key) is null)))
             _byVip.Remove(vip);
     }
 
@@ -56,18 +59,19 @@ internal sealed class ClientRoutes
     /// <summary>A client behind a router has had an answer.</summary>
     public void Note(IPAddress vip, IPAddress client, Instant now)
     {
-        _used.Add(Find(client)!.Network);
         var clients = _byVip.GetValueOrDefault(vip).Clients ?? [];
-        if (!clients.Contains(client))
-            clients.Enqueue(client);
+        clients.Enqueue(client);
+        if (clients.Count >= LeastConnections)
+            _used.Add(Find(client)!.Network);
         if (clients.Count > ClientsKept)
             clients.Dequeue();
-        _byVip[vip] = (clients, now);
+        _byVip[vip] = (clients, Find(client)!.Network, now);
     }
 
-    public bool IsLost(IPAddress vip) =>
-        _routes is not null && _byVip.TryGetValue(vip, out var known)
-            && known.Clients.All(client => Find(client) is not { Blocks: false });
+    public IPNetwork? LostRoute(IPAddress vip) => _routes is not null && _byVip.TryGetValue(vip, out var known)
+        && known.Clients.Count >= LeastConnections && known.Clients.All(client => Find(client) is not { Blocks: false })
+        ? Find(known.Clients.Last())?.Network ?? known.Network
+        : null;
 
     public void Forget(IPAddress vip) => _byVip.Remove(vip);
 

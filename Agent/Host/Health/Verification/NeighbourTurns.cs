@@ -14,6 +14,7 @@ internal sealed class NeighbourTurns
 
     private int _period = 1;
     private int? _roundsLeft;
+    private bool _wasRetry;
 
     public void Follow(ClusterTopology topology, string node)
     {
@@ -31,10 +32,10 @@ internal sealed class NeighbourTurns
         {
             _roundsLeft--;
         }
-        else if (vips.MinBy(vip => (Rank(vip, now), vip.TurnAt?.Ticks)) is { } next)
+        else if (vips.MinBy(vip => (Rank(vip), vip.TurnAt?.Ticks)) is { } next)
         {
             chosen.Add(next);
-            _roundsLeft = _period - 1;
+            (_roundsLeft, _wasRetry) = (_period - 1, !_wasRetry && next.Neighbour.State == ObservationState.Failed);
         }
 
         foreach (var vip in chosen)
@@ -52,11 +53,11 @@ internal sealed class NeighbourTurns
     };
 
     /// <summary>A whole rotation may take half an hour, which neither a group's recovery nor a move can wait for.</summary>
-    private static int Rank(TestedVip vip, Instant now) => vip switch
+    private int Rank(TestedVip vip) => vip switch
     {
         { Leads: true, TurnAt: null } => 0,
         { Leads: true, Neighbour: { IsWoken: true, State: not null } } => 1,
-        { Neighbour.State: ObservationState.Failed } when now - vip.TurnAt > TimeSpan.FromSeconds(5) => vip.Leads ? 1 : 2,
+        { Neighbour.State: ObservationState.Failed } when !_wasRetry => vip.Leads ? 1 : 2,
         _ => 3,
     };
 }

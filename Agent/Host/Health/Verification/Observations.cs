@@ -50,7 +50,7 @@ internal sealed class Observations(TimeProvider time)
         if (record.State is not { } state)
             return;
         var detail = record.Detail;
-        if (record is { IsDismissed: true, State: ObservationState.Failed, Last.Failure: not TestFailure.Error })
+        if (record is { IsDismissed: true, MayBeBlocked: true })
             (state, detail) = (ObservationState.Unable, Dismissed);
         var isSilent = vip.Link is { } link && state switch
         {

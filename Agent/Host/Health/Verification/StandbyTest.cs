@@ -29,7 +29,7 @@ internal sealed class StandbyTest
         // Only a service that runs on every node can be asked on a standby.
         var isAsked = check is not null && outage.Service is null && group.Enabled.Resources.All(r => r is IpResource or RouteResource);
         var standbys = topology.Nodes.Where(node => ClusterJudge.MayRun(topology, group.Declared, node.Name) && view.IsReporting(node.Name)
-            && !group.Owners.Contains(node.Name, StringComparer.Ordinal) && RouteComparison.Lacking(view, group, node.Name) is null);
+            && !group.Owners.Contains(node.Name, StringComparer.Ordinal) && RouteComparison.ReachesClients(view, group, node.Name));
         var helps = !HasNoServer(view, outage) && standbys.Any(node => !isAsked || !Fails(check!, node, topology, end));
         _results[group.Name] = (now, helps);
         return helps;

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
@@ -39,6 +40,8 @@ internal sealed class TestRecord(string key, ClientTest test)
 
     /// <value>An operator has said that its failure means nothing. The next answer ends that.</value>
     public bool IsDismissed => WorkedOver == Dismissal;
+
+    public bool MayBeBlocked => State == ObservationState.Failed && (Last?.Failure).MayBeFirewall();
 
     public bool OnLink { get; private set; }
 

@@ -8,6 +8,8 @@ namespace ClusterPortal.Agent.Host.Health.Verification;
 /// <summary>One VIP with its tests. It outlives a revision that still declares the address.</summary>
 internal sealed class TestedVip(string text)
 {
+    private int? _roundsSinceMove;
+
     /// <value>As the topology writes it.</value>
     public string Text => text;
 
@@ -17,6 +19,9 @@ internal sealed class TestedVip(string text)
 
     /// <value>The node that runs the group, according to the heartbeats. A probe never knows it.</value>
     public string? Owner { get; private set; }
+
+    /// <value>When it got that owner, or this node a revision.</value>
+    public Instant ChangedAt { get; set; }
 
     /// <value>The group was stopped on purpose, and has had no owner since.</value>
     public bool AwaitsStart { get; private set; }
@@ -59,12 +64,13 @@ internal sealed class TestedVip(string text)
     public void Follow(string? owner, Instant now)
     {
         if (owner != Owner && owner is not null)
-        {
-            AwaitsStart = false;
-            Wake(now);
-        }
-
+            (AwaitsStart, _roundsSinceMove, ChangedAt) = (false, 0, now);
         Owner = owner;
+
+        // Twice more, because a service may need a moment, and an operation waits for an answer after it has seen the move.
+        if (_roundsSinceMove == 0 || (_roundsSinceMove is 1 or 4 && Leads))
+            Wake(now);
+        _roundsSinceMove = _roundsSinceMove < 4 ? _roundsSinceMove + 1 : null;
     }
 
     /// <summary>Something has changed, so each test runs as soon as it may. Results that could stay wrong for long are dropped.</summary>
@@ -88,12 +94,8 @@ internal sealed class TestedVip(string text)
     /// <summary>An operator has repaired the fault, or says that the firewall is meant to stop these tests.</summary>
     public void Dismiss(Instant now)
     {
-        foreach (var record in Records.Where(one => one is { State: ObservationState.Failed, Last.Failure: not TestFailure.Error }))
-        {
-            if (Owner is not null)
-                record.Dismiss();
-        }
-
+        foreach (var record in Records.Where(one => one.MayBeBlocked && Owner is not null))
+            record.Dismiss();
         Checks.ForEach(check => check.EndRest());
         Wake(now);
     }

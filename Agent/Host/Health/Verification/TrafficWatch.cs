@@ -2,6 +2,7 @@ using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
@@ -15,7 +16,7 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
     private readonly Dictionary<(IPAddress Vip, int Port), PortTraffic> _ports = [];
     private readonly ClientRoutes _routes = new();
     private HashSet<IPAddress> _members = [];
-    private HashSet<int> _named = [];
+    private HashSet<int> _named = [], _encrypted = [], _masqueraded = [];
     private bool _mayHold, _balances;
 
     /// <value>Readable from any thread.</value>
@@ -32,6 +33,11 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
             .. vips.Select(vip => vip.Address)];
         _named = [.. topology.VirtualServices.Select(service => service.Port),
             .. vips.SelectMany(vip => vip.Checks).Select(check => check.Target.Server.Port)];
+        _encrypted = [.. vips.SelectMany(vip => vip.Checks).Select(check => check.Target)
+            .Where(target => target.Check.Service is "https" or "imaps" or "pops" or "ldaps" || target.Check.Type == CheckType.Command)
+            .Select(target => target.Server.Port)];
+        _masqueraded = [.. topology.VirtualServices.Where(s => s.RealServers.Any(r => r.Forwarding == ForwardingMethod.Masq))
+            .Select(service => service.Port)];
         (_mayHold, _balances) = (vips.Count > 0 && topology.MayDirect(node), topology.VirtualServices.Count > 0);
     }
 
@@ -47,26 +53,34 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
             Note(one, now);
 
         List<TrafficReport> traffic = [.. _ports
-            .Select(port => port.Value.Report(held[port.Key.Vip], port.Key.Port, now) with { HasNoRoute = _routes.IsLost(port.Key.Vip) })
-            .Where(one => one.Completes || one.Stalls || one.HasNoRoute).OrderByDescending(one => one.Stalls || one.HasNoRoute)
-            .Take(MostReported)];
+            .Select(port => port.Value.Report(held[port.Key.Vip], port.Key.Port, now) with
+            {
+                LostRoute = _routes.LostRoute(port.Key.Vip)?.ToString(),
+            })
+            .Where(one => one.Completes || HasFault(one)).OrderByDescending(HasFault).Take(MostReported)];
         var routes = _routes.Reports;
         var hasChanged = !traffic.SequenceEqual(Traffic) || !(routes ?? []).SequenceEqual(Routes ?? []);
         (Traffic, Routes) = (traffic, routes);
         return hasChanged;
     }
 
+    /// <summary>A reading has failed, so the last one says nothing about the present.</summary>
+    public void Withdraw() => (Traffic, Routes) = ([], null);
+
     public void Forget(TestedVip vip) => _routes.Forget(vip.Address);
 
     public void Dispose() => kernel.Dispose();
 
+    private static bool HasFault(TrafficReport port) => port.Stalls || port.LostRoute is not null;
+
     private void Note(ClientConnection one, Instant now)
     {
         var (key, isRouted) = ((one.Vip.Address, _named.Contains(one.Vip.Port) ? one.Vip.Port : 0), _routes.IsRouted(one.Client.Address));
-        (_ports.TryGetValue(key, out var port) ? port : _ports[key] = new()).Note(one, isRouted, now);
+        (_ports.TryGetValue(key, out var port) ? port : _ports[key] = new(_encrypted.Contains(one.Vip.Port))).Note(one, isRouted, now);
 
         // With direct routing the real servers answer, so only a client that this node has answered needs a route from here.
-        if (isRouted && one is { Progress: ConnectionProgress.Completed, Delivered: > 0 })
+        if (isRouted && one is { Progress: ConnectionProgress.Completed, IsNew: true }
+            && (one.Delivered > 0 || _masqueraded.Contains(one.Vip.Port)))
             _routes.Note(one.Vip.Address, one.Client.Address, now);
     }
 }

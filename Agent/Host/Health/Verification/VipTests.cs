@@ -17,6 +17,9 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
     /// <summary>In one round.</summary>
     private const int MostPings = 64;
 
+    /// <summary>Operations wait so long for a first turn, which among many groups takes minutes.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(8);
+
     private static readonly TimeSpan PingInterval = TimeSpan.FromMilliseconds(DefaultClientChecks.IntervalMs);
     private static readonly TimeSpan PingRetry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AnswerWait = TimeSpan.FromMilliseconds(500);
@@ -45,7 +48,7 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
         _declared = [.. Known.Select(vip => vip.Address)];
         _turns.Follow(topology, node);
         foreach (var vip in Vips.Where(vip => vip.Leads))
-            vip.Wake(clock());
+            vip.Wake(vip.ChangedAt = clock());
     }
 
     /// <summary>Runs the tests that are due. It takes up to half a second.</summary>
@@ -153,7 +156,8 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
             else if (why is not null)
                 record.Suspend(ObservationState.Unable, why);
             else if (NeedsTurns(vip) && vip.TurnAt is null)
-                record.Suspend(vip.Leads ? ObservationState.Pending : ObservationState.Unable, NoTurn);
+                record.Suspend(vip.Leads && clock() < vip.ChangedAt + LongestWait
+                    ? ObservationState.Pending : ObservationState.Unable, NoTurn);
             else
                 usable.Add(record);
         }

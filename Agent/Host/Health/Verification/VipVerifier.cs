@@ -112,6 +112,7 @@ internal sealed partial class VipVerifier : IDisposable
         catch (Exception e)
 #pragma warning restore CA1031
         {
+            Clients?.Withdraw();
             if (e.Message != _lastError && !_end.IsCancellationRequested)
                 LogFailure(_log, _lastError = e.Message);
         }
