@@ -27,7 +27,7 @@ internal sealed class NeighbourTurns
     /// <param name="vips">Those on this node's own links.</param>
     public HashSet<TestedVip> Next(List<TestedVip> vips, Instant now)
     {
-        HashSet<TestedVip> chosen = [.. vips.Where(IsSuspect).Take(MostSuspects)];
+        HashSet<TestedVip> chosen = [.. vips.Where(IsSuspect).OrderBy(vip => !vip.Neighbour.IsMissing).Take(MostSuspects)];
         if (_roundsLeft > 0)
         {
             _roundsLeft--;
