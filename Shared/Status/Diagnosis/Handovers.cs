@@ -26,6 +26,7 @@ internal static class Handovers
         var due = owner.RevisionNumber < view.Status.Cluster.Revision ? owner.Addresses.Select(vip => vip.Address)
             : group.Enabled.Resources.Take(state.InService(group.Enabled)).OfType<Topology.IpResource>().Select(vip => vip.Address);
         return state is { Error: null, DeferredEdit: null } && IsYoung(view, gap)
+            && !owner.Conditions.Any(condition => condition.Group == group.Name && condition.State == ConditionState.Failing)
             && group.Addresses.Intersect(due, StringComparer.Ordinal).All(vip => view.HoldersOf(vip).Any())
             ? Passing(gap, group) with { Severity = ProblemSeverity.Warning }
             : gap;
