@@ -34,7 +34,8 @@ internal static class Handovers
 
     /// <summary>Within one view, the coordinator starts a group only after its stop, and names a second copy as the cause.</summary>
     public static Finding? OfOverlap(ClusterView view, GroupView group, Finding? twice) =>
-        twice is not null && IsOrderly(view, group) && twice.Nodes.All(node => Follows(view, group, node)) && IsYoung(view, twice)
+        twice is { Code: ProblemCode.AddressTwice } && group.Enabled.Resources.All(resource => resource.EndsWithLease)
+        && IsOrderly(view, group) && twice.Nodes.All(node => Follows(view, group, node)) && IsYoung(view, twice)
             ? Passing(twice, group) with { Severity = ProblemSeverity.Info }
             : twice;
 
@@ -47,8 +48,7 @@ internal static class Handovers
     public static bool IsPassing(ClusterProblem problem) => problem is
     {
         Severity: < ProblemSeverity.Critical,
-        Code: ProblemCode.GroupDown or ProblemCode.AddressNowhere or ProblemCode.AddressTwice or ProblemCode.GroupTwice
-            or ProblemCode.NoCoordinator,
+        Code: ProblemCode.GroupDown or ProblemCode.AddressNowhere or ProblemCode.AddressTwice or ProblemCode.NoCoordinator,
     };
 
     private static Finding Passing(Finding finding, GroupView group) =>
