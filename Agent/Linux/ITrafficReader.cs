@@ -33,7 +33,7 @@ public enum ConnectionProgress
     /// <summary>The client has not completed the handshake, or acknowledged the first data.</summary>
     Unconfirmed,
 
-    /// <summary>The client acknowledges nothing, despite retransmissions.</summary>
+    /// <summary>The client acknowledges nothing despite retransmissions, or has given up on a request without an answer.</summary>
     Stalled,
 
     /// <summary>The client has acknowledged data, or completed the handshake with a real server.</summary>

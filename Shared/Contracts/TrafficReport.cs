@@ -10,7 +10,7 @@ public sealed record TrafficReport(string Group, string Address, int Port)
     /// <value>Some get more than an error page would hold.</value>
     public bool Delivers { get; init; }
 
-    /// <value>Many hang in the handshake or in retransmissions.</value>
+    /// <value>Many hang in the handshake or in retransmissions, or their clients give up.</value>
     public bool Stalls { get; init; }
 
     /// <value>The network of the latest clients behind a router, if the owner has lost its route to all of them.</value>

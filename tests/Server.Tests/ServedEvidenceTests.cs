@@ -82,6 +82,17 @@ public sealed class ServedEvidenceTests
             .With("web1", r => r with { Routes = [] })).Problems.SingleOrDefault()?.Message;
     }
 
+    [Theory]
+    [InlineData("lb1", ProblemSeverity.Warning)]
+    [InlineData("lb2", ProblemSeverity.Critical)]
+    [InlineData(null, ProblemSeverity.Critical)]
+    public void A_node_that_is_about_to_rejoin_is_no_worse_to_a_member_than_a_lost_one(string? asker, ProblemSeverity severity)
+    {
+        var status = View(Check).Status.With("lb2", r => r with { Membership = r.Membership with { Quorate = false } });
+        var problems = ClusterView.Of(status with { SeenFrom = asker }).Problems;
+        Assert.Equal(severity, problems.Single(problem => problem.Code == ProblemCode.NodePartitioned).Severity);
+    }
+
     private static ClusterView View(VipObservation seen, TrafficReport? traffic = null) => ClusterView.Of(Pictures.Healthy(Checked, "lb1")
         .With("lb1", r => r.Serving() with { Traffic = traffic is null ? null : [traffic] })
             .With("lb2", r => r with { Observations = [seen] }));

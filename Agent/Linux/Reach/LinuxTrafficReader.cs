@@ -17,7 +17,7 @@ public sealed class LinuxTrafficReader : ITrafficReader
     private const uint EndedSockets = (1 << 0) | (1 << 2); // SKNLGRP_INET_TCP_DESTROY and SKNLGRP_INET6_TCP_DESTROY
     private const ushort Info = 2; // INET_DIAG_INFO, which is a struct tcp_info
     private const uint Closing = (1 << 9) | (1 << 11); // LAST_ACK and CLOSING: the client has given up, and data is still unsent
-    private const byte SynReceived = 3;
+    private const byte SynReceived = 3, CloseWait = 8;
 
     /// <summary>Under heavy traffic the kernel sends its notices only for this part of each reading.</summary>
     private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(20);
@@ -136,6 +136,7 @@ public sealed class LinuxTrafficReader : ITrafficReader
             // The host's own firewall causes a back-off without retransmissions. So does a slow reader, but only with a full window.
             { Retransmits: >= 2 } or { BackOff: >= 2, Acknowledged: < 8_192 } => ConnectionProgress.Stalled,
             { Acknowledged: > 2 } => ConnectionProgress.Completed, // SYN and FIN count as a byte each
+            { DataSegmentsIn: > 0, LastDataMs: > 1_000 } when socket.State == CloseWait => ConnectionProgress.Stalled,
             _ when socket.WriteQueue > 1 => ConnectionProgress.Unconfirmed,
             _ => ConnectionProgress.Idle,
         };

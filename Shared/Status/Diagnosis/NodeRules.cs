@@ -44,8 +44,11 @@ internal static class NodeRules
 
         var others = Some(partition.Where(other => other != node));
         var lack = report.Conditions.FirstOrDefault(c => c is { Kind: ConditionReport.HostKind, State: ConditionState.Failing });
+
+        // To a member with quorum a partitioned node is lost, which is a warning. Its answer, just before it rejoins, is no worse.
+        var severity = view.Status.SeenFrom is { } asker && view.ReportOf(asker) is { Membership.Quorate: true } ? Warning : Critical;
         return (view.HasQuorum ? report.Membership.Quorate : partition.Contains(node)) ? null
-            : new(ProblemCode.NodePartitioned, Critical, SubjectKind.Node, node,
+            : new(ProblemCode.NodePartitioned, severity, SubjectKind.Node, node,
                 lack is null ? (Sentence)$"{node} is up, but is partitioned from {others} and has no quorum."
                     : $"{node} is up, but is partitioned from {others} and has no quorum. It reports: {KeyedText.OrLegacy(lack.Detail)}",
                 ProblemRemedies.RestoreHeartbeats)

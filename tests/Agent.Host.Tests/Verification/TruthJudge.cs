@@ -67,10 +67,8 @@ internal sealed class TruthJudge(TruthCluster cluster, double slack) : IDisposab
             return score;
         }
 
-        // A split-brain is critical whatever the client gets, and so is a node that the fault keeps out of the quorum.
-        var lastBad =
-            failed.Concat(all.Where(one => one.Holders.Length > 1 || (one.At < undone && one.IsOnlyPartitioned)).Select(one => one.At))
-            .Append(began).Order().ToList();
+        // Two holders are a split-brain, which is critical whatever the client gets.
+        var lastBad = failed.Concat(all.Where(one => one.Holders.Length > 1).Select(one => one.At)).Append(began).Order().ToList();
         Forbid(score, $"critical {AllClearLimit} s after the outage",
             all.Where(one => one.IsCritical && one.At - lastBad.FindLast(at => at <= one.At) > AllClearLimit));
         return failed is [] ? score : JudgeOutage(score, sight, all, failed.FindAll(at => at >= began), undone) with
@@ -123,9 +121,6 @@ internal sealed class TruthJudge(TruthCluster cluster, double slack) : IDisposab
     private sealed record Reading(double At, string Status, double AnsweredAt, int[] Holders)
     {
         public bool IsCritical => Status.Contains("critical:", StringComparison.Ordinal);
-
-        public bool IsOnlyPartitioned => Status.Split('\n').Where(line => line.Contains("critical:", StringComparison.Ordinal)).ToList()
-            is [var only] && only.Contains("[node-partitioned]", StringComparison.Ordinal);
 
         public bool HasProblem => IsCritical || Status.Contains("warning:", StringComparison.Ordinal);
 
