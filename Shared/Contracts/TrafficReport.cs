@@ -26,4 +26,7 @@ public sealed record RouteReport(string Network, string? Gateway)
 
     /// <value>A VIP's next owner needs it too: it is a default route or has led to clients, and it does not move with a group.</value>
     public bool IsNeeded { get; init; }
+
+    /// <value>The first VIP whose clients this node has answered over it.</value>
+    public string? UsedBy { get; init; }
 }

@@ -31,7 +31,7 @@ internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport O
         if (Owners(port: null, one => one.LostRoute is not null) is [_, ..] cutOff)
         {
             return Failing(seen.Any(one => one.Port.Completes) ? ServedState.Unverified : ServedState.NotServed, cutOff,
-                $"{Some(cutOff)} has lost its route to the clients.");
+                $"{Some(cutOff)} has no route to the clients.");
         }
 
         if (Owners(port, one => one.Stalls) is [_, ..] stalling)

@@ -17,6 +17,17 @@ public static class RouteComparison
                 .Any(port => port.Group == group.Name && IPNetwork.TryParse(port.LostRoute, out var lost) && Best(own, lost) is []));
     }
 
+    /// <summary>
+    /// A network in which a peer has answered clients of the VIP, and which this node cannot reach; null: there is none.
+    /// </summary>
+    public static string? UnreachedClients(ClusterView view, GroupView group, string vip, string node)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        ArgumentNullException.ThrowIfNull(group);
+        return Pairs(view, group, node).FirstOrDefault(one => one is { Own: [], Route.UsedBy: { } used } && ClientCheck.IsSame(used, vip))
+            .Route?.Network;
+    }
+
     /// <summary>A route of a peer to a network that this node cannot reach; null: there is none.</summary>
     internal static (string Peer, RouteReport Route)? Lacking(ClusterView view, GroupView group, string node)
     {

@@ -16,7 +16,7 @@ public sealed class ServedView
             .SelectMany(sighting => sighting.Result.Addresses, (sighting, address) => (address, sighting))
             .ToLookup(one => one.address, one => one.sighting, StringComparer.Ordinal);
         var traffic = view.Deciding.SelectMany(report => report.Traffic ?? [], (report, port) => (report, port))
-            .ToLookup(one => one.port.Address, StringComparer.Ordinal);
+            .Concat(CutOffOwners(view)).ToLookup(one => one.port.Address, StringComparer.Ordinal);
         var dead = view.Services.Where(service => service.Outage(view.Status.Cluster.Revision) is ServiceView.OnFallback)
             .Select(service => service.Declared.Name).ToHashSet(StringComparer.Ordinal);
         All =
@@ -61,6 +61,17 @@ public sealed class ServedView
         { State: ServedState.Unverified } => 2,
         _ => 3,
     };
+
+    /// <summary>An owner that never had the route sees no clients, but the previous owner knows where they are.</summary>
+    private static IEnumerable<(NodeReport report, TrafficReport port)> CutOffOwners(ClusterView view) =>
+        from used in view.Deciding.SelectMany(report => report.Routes ?? []).Select(route => route.UsedBy).OfType<string>()
+            .Distinct(StringComparer.Ordinal)
+        from one in view.Groups
+        from vip in one.Addresses.Where(address => ClientCheck.IsSame(address, used))
+        from owner in view.HoldersOf(vip)
+        let lost = RouteComparison.UnreachedClients(view, one, vip, owner)
+        where lost is not null
+        select (view.ReportOf(owner)!, new TrafficReport(one.Name, vip, Port: 0) { LostRoute = lost });
 
     /// <summary>A client check may not be able to tell the fallback from the service.</summary>
     private static ServedStatus OnFallback(ServedStatus answered) => answered with

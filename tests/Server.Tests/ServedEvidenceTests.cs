@@ -64,6 +64,16 @@ public sealed class ServedEvidenceTests
         Assert.Equal(hasIt, RouteComparison.ReachesClients(view, view.Group("vip")!, "lb2"));
     }
 
+    [Theory]
+    [InlineData(Vip, "no-route")]
+    [InlineData(null, "routes-differ")]
+    public void A_new_owner_without_the_route_of_the_previous_owners_clients_does_not_serve(string? usedBy, string reason)
+    {
+        var status = View(Check).Status.With("lb1", r => r with { Routes = [Link] })
+            .With("lb2", r => r with { Routes = [Link, Default with { UsedBy = usedBy }] });
+        Assert.Equal(reason, ClusterView.Of(status).Verdict.Data["reason"]);
+    }
+
     [Fact]
     public void A_director_whose_way_to_the_clients_differs_is_a_problem_also_as_a_standby()
     {

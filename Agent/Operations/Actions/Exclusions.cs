@@ -15,6 +15,7 @@ internal static class Exclusions
             "not-member" => $"{node} is not a member of the cluster now",
             "failed" => $"it has failed on {node}; clear its fail count",
             "condition" => $"the condition {candidate.Condition} fails on {node}",
+            "host" when candidate.Condition == ConditionReport.ServedKind => $"it was not served on {node}; repair that and run cleanup",
             "host" => $"{node} lacks something that the resource {candidate.Condition} needs",
             "no-role" or "not-preferred" => $"the topology does not allow it on {node}",
             "with" or "after" or "apart" or "followers" => $"a constraint keeps it off {node}",

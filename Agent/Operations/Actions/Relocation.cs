@@ -67,6 +67,12 @@ internal sealed class Relocation
                 return there;
         }
 
+        // The node has had the group and yielded it, which lasts until a cleanup.
+        if (Destination is var (left, by) && view.Group(left) is { } yielded && !HasYielded(_before, left, by)
+            && HasYielded(view, left, by)
+            && CandidateOf(yielded, by) is { Verdict: "ruled-out" })
+            return Because($"{left} does not run on {by} yet", yielded, by);
+
         // The fault may be that of a group which has to follow. A lost session may return, so the move waits for that as for any obstacle.
         if (Destination is var (name, target) && view.Group(name) is { } moved && CandidateOf(moved, target) is { Reason: "host" }
             && Followed(view).FirstOrDefault(g => view.ReportOf(target)?.DeliveryFault(g.Name)?.Kind == ConditionReport.DeliveryKind)
@@ -119,6 +125,9 @@ internal sealed class Relocation
         .Where(g => _groups.Contains(g.Name) && g is { Declared.OnEveryMember: true, Owners.Count: 0 }
             && g.Reports.Any(r => r.Report is { State: GroupState.Starting, FailCount: 0 }))
         .Select(clone => (Sentence)$"{clone.Name} does not serve again yet").FirstOrDefault();
+
+    private static bool HasYielded(ClusterView view, string group, string node) =>
+        view.ReportOf(node)?.Conditions.Any(one => one.Group == group && one.Kind == ConditionReport.ServedKind) == true;
 
     private static CandidateReport? CandidateOf(GroupView group, string? node) =>
         group.Plan?.Candidates.FirstOrDefault(c => c.Node == node);

@@ -48,7 +48,8 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
             (Moves: alike, Fault: await FaultAsync(alike.First().Move, alike.First().Test, alike.Key.addresses, cancellationToken))));
         var faults = results.SelectMany(result => result.Moves, (result, one) => (one.Move, result.Fault))
             .Where(one => one.Fault is not null).ToLookup(one => one.Move, one => one.Fault!);
-        return outlook with { Impacts = [.. outlook.Impacts.Select(one => faults.Contains(one) ? Stop(one, faults[one].First()) : one)] };
+        var impacts = outlook.Impacts.Select(one => faults.Contains(one) ? Stop(one, faults[one].First()) : Routed(one));
+        return outlook with { Impacts = [.. impacts] };
     }
 
     private static bool IsMove(Impact impact) =>
@@ -58,6 +59,14 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
         Sentence.Text($"Service at VIP {move.Subject} stops: it moves to {move.To}, which fails a test that {move.From} passes. "
             + $"{Sentence.Reported(fault.Detail)}."))
     { Group = move.Group, From = move.From };
+
+    /// <summary>A hook or a resource may add the route when the group arrives.</summary>
+    private Impact Routed(Impact move) => IsMove(move) && view.Group(move.Group ?? "") is { } group && IsBare(group.Enabled)
+        && RouteComparison.UnreachedClients(view, group, move.Subject, move.To!) is { } network
+        ? new(move.Kind, move.Subject, ImpactEffect.Stop,
+            Sentence.Text($"Service at VIP {move.Subject} stops: it moves to {move.To}, which has no route to its clients in {network}."))
+        { Group = move.Group, From = move.From }
+        : move;
 
     /// <summary>Nothing starts, or becomes the leader, when the group arrives. A move that may end an outage is not held up.</summary>
     private bool ServesWithoutVip(Group group) => IsBare(group) && view.Served.OfGroup(group.Name)?.State != ServedState.NotServed

@@ -38,6 +38,6 @@ internal static class Confirmation
     {
         ServiceResult.Confirmed => "The nodes confirm that service goes on.",
         ServiceResult.Unknown => "Note: Not every node has confirmed that service goes on. See status.",
-        _ => "A service has stopped, which the plan did not announce.",
+        _ => "A service has stopped or fails its test, which the plan did not announce.",
     };
 }

@@ -65,12 +65,14 @@ internal static class ServedRules
         var observers = alike.SelectMany(one => one.FailsFor.Concat(one.LossyFor)).Distinct(StringComparer.Ordinal).ToList();
         var kind = first.Service is null ? SubjectKind.Group : SubjectKind.Service;
         var subject = first.Service ?? first.Group;
-        var isOwnersWord = observers.TrueForAll(node => owners.Contains(node) && view.ReportOf(node)?.Traffic is not null);
+        var isOwnersWord = alike.TrueForAll(one => one.Since is null || one.Evidence == ServedEvidence.Traffic)
+            && observers.TrueForAll(node => owners.Contains(node) && view.ReportOf(node) is not { Traffic: null, Routes: null });
         return new(isDown ? ProblemCode.NotServed : ProblemCode.PartlyServed, isDown ? Critical : Warning, kind, subject,
             isDown ? (Sentence)$"{what} is not served. {Sentence.Reported(first.Message)}"
                 : first.State == ServedState.Unverified ? (Sentence)$"{what} may not be served. {Sentence.Reported(first.Message)}"
                 : $"{what} is only partly served. {Sentence.Reported(first.Message)}",
-            isOwnersWord ? ProblemRemedies.CheckReturnPath(Some(owners))
+            isOwnersWord && isDown ? ProblemRemedies.EqualRoutes
+                : isOwnersWord ? ProblemRemedies.CheckReturnPath(Some(owners))
                 : first.Evidence == ServedEvidence.Traffic ? ProblemRemedies.AdmitObservers(Some(observers), first.Group)
                 : first.State == ServedState.Served ? ProblemRemedies.CheckObserver(Some(observers))
                 : owners.Count > 0 ? ProblemRemedies.CheckOwner(Some(owners)) : ProblemRemedies.FixCauses)

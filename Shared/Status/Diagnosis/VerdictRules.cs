@@ -119,6 +119,7 @@ internal static class VerdictRules
             ProblemCode.ClusterSilent or ProblemCode.WaitingForAgents => (ProblemCode.WaitingForAgents,
                 [("enrolled", Number(status.Nodes.Count(n => n.Enrolled))), ("total", Number(status.Nodes.Count))]),
             ProblemCode.Observing or ProblemCode.NoAgent or ProblemCode.TableDrift => (problem.Code, [nodes]),
+            ProblemCode.GroupDown or ProblemCode.AddressNowhere when Handovers.IsPassing(problem) => Degraded("moving", ("what", subject)),
             ProblemCode.AddressTwice => (problem.Code, [("address", data["address"]), nodes]),
             ProblemCode.NoQuorum => (problem.Code, [.. data.Select(d => (d.Key, d.Value))]),
             ProblemCode.AddressNowhere or ProblemCode.GroupDown or ProblemCode.GroupBlocked
@@ -136,6 +137,8 @@ internal static class VerdictRules
                 (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),
             ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),
             ProblemCode.ServerLost or ProblemCode.ServerDown => Degraded(problem.Code, ("what", Some(alike))),
+            ProblemCode.ConditionFailed when data["condition"] == ConditionReport.ServedKind =>
+                Degraded("yielded", ("what", data["condition"]), ("group", data["group"]), nodes),
             ProblemCode.ConditionFailed => Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes),
             ProblemCode.RevisionBehind => Degraded("behind", nodes, ("what", Number(status.Cluster.Revision))),
             ProblemCode.NodeStandby or ProblemCode.GroupPinned when Displaced(view, problem) is { } displaced => ("on-standby", displaced),

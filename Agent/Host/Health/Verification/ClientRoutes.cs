@@ -21,7 +21,7 @@ internal sealed class ClientRoutes
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<IPAddress, (Queue<IPAddress> Clients, IPNetwork Network, Instant At)> _byVip = [];
-    private readonly HashSet<IPNetwork> _used = [];
+    private readonly Dictionary<IPNetwork, IPAddress> _used = [];
     private List<HostRoute>? _routes;
     private HashSet<IPAddress> _vips = [];
     private List<string> _moving = [];
@@ -30,7 +30,8 @@ internal sealed class ClientRoutes
     public List<RouteReport>? Reports => _routes?.ConvertAll(route => new RouteReport($"{route.Network}", route.Gateway?.ToString())
     {
         Blocks = route.Blocks,
-        IsNeeded = !route.Blocks && (route.Network.PrefixLength == 0 || _used.Contains(route.Network)) && !MovesWithGroup(route),
+        UsedBy = _used.GetValueOrDefault(route.Network)?.ToString(),
+        IsNeeded = !route.Blocks && (route.Network.PrefixLength == 0 || _used.ContainsKey(route.Network)) && !MovesWithGroup(route),
     });
 
     public void Follow(ClusterTopology topology)
@@ -48,7 +49,8 @@ internal sealed class ClientRoutes
         var telling = routes?.Where(one => (one.Gateway is not null || !IsHost(one.Network)) && !one.Network.BaseAddress.IsIPv6LinkLocal)
             .Distinct().OrderBy(one => (-one.Network.PrefixLength, one.Blocks)).ToList();
         _routes = telling?.Count <= MostRoutes ? telling : null;
-        _used.RemoveWhere(network => _routes?.Exists(route => route.Network == network) == false);
+        foreach (var gone in _used.Keys.Where(network => _routes?.Exists(route => route.Network == network) == false))
+            _used.Remove(gone);
         foreach (var (vip, _) in _byVip.Where(one =>
             !held.Contains(one.Key) || (now - one.Value.At > Recent && LostRoute(one.Key) is null)))
             _byVip.Remove(vip);
@@ -62,7 +64,7 @@ internal sealed class ClientRoutes
         var clients = _byVip.GetValueOrDefault(vip).Clients ?? [];
         clients.Enqueue(client);
         if (clients.Count >= LeastConnections)
-            _used.Add(Find(client)!.Network);
+            _used.TryAdd(Find(client)!.Network, vip);
         if (clients.Count > ClientsKept)
             clients.Dequeue();
         _byVip[vip] = (clients, Find(client)!.Network, now);

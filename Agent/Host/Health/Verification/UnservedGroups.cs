@@ -130,7 +130,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
         {
             IsOwner = own.Runs(group),
             Failure = down is null ? null
-                : down.FailsFor.Contains(own.Node, StringComparer.Ordinal) ? (Sentence)$"it lost its route to the clients"
+                : down.FailsFor.Contains(own.Node, StringComparer.Ordinal) ? (Sentence)$"it had no route to the clients"
                 : (Sentence)$"{down.Service ?? down.Address} stopped answering {string.Join(", ", down.FailsFor)} while it ran there",
             IsServed = !waits && all.Exists(one => one.State == ServedState.Served) && all.TrueForAll(one => one.FailsFor.Count == 0),
             PeerBacksOff = backingOff.Count > 0,
