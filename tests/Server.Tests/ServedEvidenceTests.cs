@@ -99,7 +99,8 @@ public sealed class ServedEvidenceTests
     public void A_node_that_is_about_to_rejoin_is_no_worse_to_a_member_than_a_lost_one(string? asker, ProblemSeverity severity)
     {
         var status = View(Check).Status.With("lb2", r => r with { Membership = r.Membership with { Quorate = false } });
-        var problems = ClusterView.Of(status with { SeenFrom = asker }).Problems;
+        List<NodeReport> reports = [.. status.Nodes.OrderBy(node => node.Name != asker).Select(node => node.Report!)];
+        var problems = ClusterView.Of(asker is null ? status : MemberStatus.Of(status.Topology, reports)).Problems;
         Assert.Equal(severity, problems.Single(problem => problem.Code == ProblemCode.NodePartitioned).Severity);
     }
 
