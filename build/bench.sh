@@ -297,7 +297,10 @@ bench_connections() {
 bench_web() { # runs
   check_runs "${1:-3}"
   cd "$root"
-  prepare_bench
+  is_root || fail "The guides' lab needs root."
+  check_sdk
+  install_for_guides
+  (package --arch x64 agent)
   build_tests Machines.Tests
   PORTAL_RUNS=${1:-3} dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter Proof=bench \
     --logger 'console;verbosity=detailed' </dev/null

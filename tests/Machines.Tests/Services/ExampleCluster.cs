@@ -1,5 +1,3 @@
-using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 using static ClusterPortal.Machines.Tests.GuestCluster;
@@ -11,7 +9,6 @@ internal sealed class ExampleCluster : ServiceCluster
 {
     private readonly List<(string Name, string Address)> _hosts;
     private readonly Samples _portal = new();
-    private RevisionEnvelope? _revision;
 
     /// <param name="others">Guests without an agent.</param>
     public ExampleCluster(ClusterTopology topology, ITestOutputHelper output, (string Name, string Address)[]? others = null,
@@ -63,25 +60,13 @@ internal sealed class ExampleCluster : ServiceCluster
 
     public void Start()
     {
-        Lab.StartAgents(Topology, _portal, _revision = _portal.Revision(topology: Topology));
+        Lab.StartAgents(Topology, _portal, _portal.Revision(topology: Topology));
         WaitUntilWhole();
     }
 
     /// <summary>The agents start beside a predecessor, with the topology that was imported from it.</summary>
     public void Observe(ClusterTopology imported) =>
-        Lab.StartAgents(Topology = ForLab(imported), _portal, _revision = _portal.Revision(topology: Topology));
-
-    /// <summary>One node reads the revision from its disk at a planned restart, and the others fetch it from there.</summary>
-    public void Revise(string node, ClusterTopology topology)
-    {
-        using var folder = new TemporaryFolder();
-        _revision = _portal.Revision(_revision!.Number + 1, _revision.Hash, topology);
-        StateDirectory.Open(folder.Path).WriteRevision(_revision);
-        Lab.Copy(GuestOf(node), $"/var/lib/{Unit}", folder["revision.json"]);
-        Lab.Until(() => Try(node, $"{Unit} restart") is not null, $"the agent on {node} does not restart");
-    }
-
-    public bool HasNewestRevision(string node) => Report(node)?.RevisionNumber == _revision!.Number;
+        Lab.StartAgents(Topology = ForLab(imported), _portal, _portal.Revision(topology: Topology));
 
     public void Plug(string node, string network, bool plugged) =>
         Ip(["link", "set", $"g{GuestOf(node)}e{network[^1]}", .. plugged ? (string[])["master", network] : ["nomaster"]]);

@@ -30,16 +30,17 @@ internal sealed class GuideCluster(string page, ITestOutputHelper output) : Serv
         [.. File.ReadLines(PathOf(page)).SkipWhile(l => l != "<!-- lab").Skip(1).TakeWhile(l => l != "-->").Select(l => l.Split(' ')[0])];
 
     /// <summary>Follows the guide up to its own failover test.</summary>
-    /// <param name="beforeCreation">For the test's instruments. A setting or a repair belongs in the guide.</param>
-    public void Start(Action? beforeCreation = null)
+    /// <param name="addInstruments">For the test's instruments. A setting or a repair belongs in the guide.</param>
+    /// <param name="before">The heading at which they are added.</param>
+    public void Start(Action? addInstruments = null, string before = Creation)
     {
         if (KeptLab is null || Try("client", "true") is null)
         {
-            Follow("--control-network", "--until", beforeCreation is null ? Failover : Creation);
-            if (beforeCreation is not null)
+            Follow("--control-network", "--until", addInstruments is null ? Failover : before);
+            if (addInstruments is not null)
             {
-                beforeCreation();
-                Follow("--from", Creation, "--until", Failover);
+                addInstruments();
+                Follow("--from", before, "--until", Failover);
             }
         }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 using static ClusterPortal.Machines.Tests.GuestCluster;
@@ -6,11 +7,20 @@ using static ClusterPortal.Machines.Tests.GuestCluster;
 namespace ClusterPortal.Machines.Tests.Services;
 
 /// <summary>
-/// <c>./portal bench web</c>: the web pair under ClusterPortal, Pacemaker and heartbeat, one after the other on the same guests.
+/// <c>./portal bench web</c>: the pair of docs/guides/web-nfs.md under ClusterPortal, Pacemaker and heartbeat, one after the other.
 /// All run the OCF agents IPaddr2, Filesystem and apache, and declare a node dead after 10 s. It prints figures and judges none.
 /// </summary>
 public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
 {
+    private const string InstallPeers = """
+        systemctl mask heartbeat corosync pacemaker
+        apt-get install --no-install-recommends heartbeat corosync pacemaker pacemaker-cli-utils resource-agents psmisc
+        systemctl unmask heartbeat corosync pacemaker
+        systemctl disable heartbeat corosync pacemaker
+        """;
+
+    private static readonly Timing OfPeers = new() { KeepaliveMs = 1_000, WarntimeMs = 5_000, DeadtimeMs = 10_000, InitdeadMs = 60_000 };
+
     private static readonly (string Type, Dictionary<string, string> Parameters)[] Agents =
     [
         ("IPaddr2", new() { ["ip"] = WebServers.Vip, ["cidr_netmask"] = "24", ["nic"] = "eth0" }),
@@ -21,26 +31,23 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
     private static readonly string[] Pair = ["web1", "web2"];
 
     private readonly List<string> _rows = [];
-    private readonly ExampleCluster _cluster = new(WithOcfAgents(), output, image: ("MACHINES_PACKAGES", Predecessors.Packages));
+    private readonly GuideCluster _cluster = new("web-nfs", output);
 
     [RootFact]
     [Trait("Proof", "bench")]
     public void Downtime_beside_heartbeat_and_Pacemaker()
     {
-        _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : "");
+        _cluster.Start(() => OnPair(InstallPeers), before: "Set it up");
         using var client = WebServers.Client(_cluster, pauseMs: 50);
 
-        _cluster.Start();
-        Measure(client, "ClusterPortal", $"{Unit} standby --no-wait", $"{Unit} online");
+        var guide = _cluster.Topology with { Timing = OfPeers };
+        MeasureAgents(client, "ClusterPortal, built-in kinds", guide);
+        MeasureAgents(client, "ClusterPortal", WithOcfAgents(guide));
         Profile();
-        _cluster.Revise("nfs", _cluster.Topology with { Groups = ExampleCluster.Example("web-nfs").Groups });
-        _cluster.Lab.Until(() => Pair.All(_cluster.HasNewestRevision), "the pair does not get the built-in kinds");
-        _cluster.WaitUntilWhole();
-        Measure(client, "ClusterPortal, built-in kinds", $"{Unit} standby --no-wait", $"{Unit} online");
         Stop(Unit);
 
         OnPair(Corosync);
-        _cluster.Lab.Until(() => _cluster.Try("web1", "crm_mon -1 | grep 'Online: . web1 web2'") is not null, "Pacemaker has not started");
+        _cluster.Until(() => _cluster.Try("web1", "crm_mon -1 | grep 'Online: . web1 web2'") is not null, "Pacemaker has not started");
         _cluster.Run("web1", PacemakerResources());
         Measure(client, "Pacemaker", "crm_standby --update on", "crm_standby --update off");
         Stop("pacemaker corosync");
@@ -52,6 +59,16 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
     }
 
     public void Dispose() => _cluster.Dispose();
+
+    private void MeasureAgents(Client client, string name, ClusterTopology topology)
+    {
+        _cluster.Apply("web1", topology);
+        var last = topology.Groups[0].Resources[^1].Name;
+        _cluster.Until(() => _cluster.Report("web1")?.Resources.Any(r => r.Resource == last && r.State == GroupState.Started) == true,
+            $"{last} does not start");
+        _cluster.WaitUntilWhole();
+        Measure(client, name, $"{Unit} standby --no-wait", $"{Unit} online");
+    }
 
     private void Measure(Client client, string name, string leave, string comeBack)
     {
@@ -69,7 +86,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         void Request(string command, string owner)
         {
             var repeatAt = 0;
-            _cluster.Lab.Until(() =>
+            _cluster.Until(() =>
             {
                 if (client.Answers.Count >= repeatAt)
                 {
@@ -96,7 +113,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         void Settle(string node, bool restart = true)
         {
             var answers = name == "heartbeat" ? 200 : 40;
-            _cluster.Lab.Until(() => client.Answers.TakeLast(answers).Count(a => a == node) == answers && client.Steady == node,
+            _cluster.Until(() => client.Answers.TakeLast(answers).Count(a => a == node) == answers && client.Steady == node,
                 $"{node} does not serve under {name}");
             if (restart)
                 client.Restart();
@@ -125,7 +142,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         }
     }
 
-    private void OnPair(string lines) => Parallel.ForEach(Pair, node => _cluster.Run(node, lines + "\nsync"));
+    private void OnPair(string lines) => Parallel.ForEach(Pair, node => _cluster.Run(node, lines + "\nsync --file-system /"));
 
     private void Stop(string units)
     {
@@ -133,12 +150,20 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
             _cluster.Run(node, $"rm -f /etc/rc?.d/S*; SYSTEMCTL_SKIP_SYSV=1 systemctl disable --now {units}; sync");
     }
 
-    private static ClusterTopology WithOcfAgents()
+    /// <summary>With the times that Pacemaker gets.</summary>
+    private static ClusterTopology WithOcfAgents(ClusterTopology guide)
     {
-        var example = ExampleCluster.Example("web-nfs");
-        var resources = Agents.Select(a =>
-            new OcfResource { Name = a.Type, Type = a.Type, Parameters = a.Parameters });
-        return example with { Groups = [example.Groups[0] with { Resources = [.. resources] }] };
+        var resources = Agents.Select(a => new OcfResource
+        {
+            Name = "ocf-" + a.Type,
+            Type = a.Type,
+            Parameters = a.Parameters,
+            StartTimeoutMs = 120_000,
+            StopTimeoutMs = 120_000,
+            MonitorTimeoutMs = 120_000,
+            MonitorIntervalMs = 60_000,
+        });
+        return guide with { Groups = [guide.Groups[0] with { Resources = [.. resources], ClientCheck = null }] };
     }
 
     private static string HaResources =>
