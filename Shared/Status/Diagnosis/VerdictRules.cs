@@ -119,7 +119,7 @@ internal static class VerdictRules
             ProblemCode.ClusterSilent or ProblemCode.WaitingForAgents => (ProblemCode.WaitingForAgents,
                 [("enrolled", Number(status.Nodes.Count(n => n.Enrolled))), ("total", Number(status.Nodes.Count))]),
             ProblemCode.Observing or ProblemCode.NoAgent or ProblemCode.TableDrift => (problem.Code, [nodes]),
-            ProblemCode.GroupDown or ProblemCode.AddressNowhere when Handovers.IsPassing(problem) => Degraded("moving", ("what", subject)),
+            ProblemCode.GroupDown when Handovers.IsPassing(problem) => Degraded("moving", ("what", subject)),
             ProblemCode.AddressTwice => (problem.Code, [("address", data["address"]), nodes]),
             ProblemCode.NoQuorum => (problem.Code, [.. data.Select(d => (d.Key, d.Value))]),
             ProblemCode.AddressNowhere or ProblemCode.GroupDown or ProblemCode.GroupBlocked
