@@ -92,7 +92,8 @@ public sealed class DrillService(
             return Invalid("/steps", "out-of-range", $"A drill has 1 to {MostSteps} steps.");
         if (plan.Steps.Any(s => s.Seconds is < 1 or > MostSeconds))
             return Invalid("/steps", "out-of-range", $"A step takes 1 to {MostSeconds} seconds.");
-        if (WhatIfService.UnknownNode(cluster.Head.Topology, plan.Steps.SelectMany((s, i) => WhatIfService.Ends($"/steps/{i}/cuts", s.Cuts))) is { } unknown)
+        if (FaultNames.UnknownNode(cluster.Head.Topology,
+            plan.Steps.SelectMany((s, i) => FaultNames.Ends($"/steps/{i}/cuts", s.Cuts))) is { } unknown)
             return unknown;
         return plan.Steps.SelectMany(s => s.Cuts).All(c => c.From == c.To)
             ? Invalid("/steps", "missing", $"Specify the links to cut.")

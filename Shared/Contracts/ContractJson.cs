@@ -31,6 +31,7 @@ namespace ClusterPortal.Shared.Contracts;
 [JsonSerializable(typeof(ImportReport))]
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(TopologyPlan))]
+[JsonSerializable(typeof(WhatIfAnswer))]
 [JsonSerializable(typeof(string))]
 [JsonSerializable(typeof(long))]
 [JsonSerializable(typeof(int))]

@@ -37,6 +37,9 @@ public sealed record ServedStatus
     public required string Message { get; init; }
 
     public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }
+
+    /// <value>Those in <see cref="FailsFor"/> miss nothing but ping.</value>
+    internal bool LacksOnlyPing { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<ServedState>))]

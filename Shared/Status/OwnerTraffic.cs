@@ -45,8 +45,16 @@ internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport O
             ? Served(tested with { AnsweredFor = completing }, $"Clients complete connections, as seen by {Some(completing)}.")
             : tested;
 
-        ServedStatus Failing(ServedState state, List<string> owners, Sentence why) =>
-            tested with { State = state, Evidence = null, FailsFor = owners, LossyFor = [], Since = null, Message = Sentence.Text(why) };
+        ServedStatus Failing(ServedState state, List<string> owners, Sentence why) => tested with
+        {
+            State = state,
+            Evidence = null,
+            FailsFor = owners,
+            LacksOnlyPing = false,
+            LossyFor = [],
+            Since = null,
+            Message = Sentence.Text(why),
+        };
     }
 
     private IEnumerable<(NodeReport Owner, TrafficReport Port)> At(int? port) => seen.Where(one => port is null || one.Port.Port == port);

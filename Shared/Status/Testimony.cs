@@ -63,7 +63,10 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         if (errors.Count > 0)
             return Suspect(group, errors, $"Its client check fails on {Some(Nodes(errors))}: {DetailOf(errors)}.");
         return lost.Count > 0
-            ? Suspect(group, lost, $"It no longer answers ping from {Some(Nodes(lost))}, but still ARP or neighbour discovery.")
+            ? Suspect(group, lost, $"It no longer answers ping from {Some(Nodes(lost))}, but still ARP or neighbour discovery.") with
+            {
+                LacksOnlyPing = true,
+            }
             : Unverified(group, Doubt(results.FindAll(s => s.Result.Test == strongest)));
     }
 

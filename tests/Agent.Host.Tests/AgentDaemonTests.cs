@@ -134,7 +134,7 @@ public sealed class AgentDaemonTests : IDisposable
             SoleCopy.Verb, SoleCopy.UnverifiedVerb, SoleCopy.AcceptVerb, "restart", "incarnation", "take-over", "snapshot", "attribute",
             "accept-database", "rebuild"];
         string[] member = ["report", "cleanup", "confirm-fenced", DraftCheck.Verb, "held-revision", "store-revision", "cut-over",
-            "standby", "online", "fence", "restart", AgentDescription.Verb, "events", "event-history"];
+            "standby", "online", "fence", "restart", AgentDescription.Verb, "events", "event-history", "run-check"];
         await using var daemon = Daemon(StateDirectory.Open(_folder["a"]));
         daemon.Start();
         Assert.True(daemon.Replacement.TryKeepPlace()); // restart is refused from now on

@@ -20,6 +20,20 @@ public sealed class HandoverStatusTests
         Assert.Equal("bad", ClusterView.Judged(first with { At = first.At.AddSeconds(4) }, first.Problems).Verdict!.Grade);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_finds_a_handover_stuck_until_it_ends(bool twice)
+    {
+        var (memory, stuck) = (new HandoverMemory(), Picture(twice, null, null));
+        Assert.Equal([false, false, true, true], ((int[])[0, 2, 4, 64]).Select(IsCritical).ToList());
+        memory.Judge(ClusterView.Of(Pictures.Healthy(stuck.Topology, "lb1")));
+        Assert.Equal([false, true, false], ((int[])[66, 70, 600]).Select(IsCritical).ToList());
+
+        bool IsCritical(int second) => memory.Judge(ClusterView.Of(MemberStatus.Of(stuck.Topology,
+            [.. ClusterView.Of(stuck).Reports.Select(r => r with { At = stuck.At.AddSeconds(second) })]))).Verdict.Grade == "bad";
+    }
+
     [Fact]
     public void Owners_in_different_views_are_split_brain_at_once() => Assert.Equal(ProblemCode.AddressTwice, ClusterView.Of(
         Picture(twice: true, null, null).With("lb1", r => r with { Membership = r.Membership with { ViewMembers = ["lb1"] } }))

@@ -13,7 +13,8 @@ internal static class ActionCommands
     };
 
     public static IEnumerable<Command> All(TimeProvider time) =>
-        ActionVerb.All.Where(verb => OperationRequest.HasPlan(verb.Kind)).Select(verb => Build(OnNode(verb), time));
+        ActionVerb.All.Where(verb => OperationRequest.HasPlan(verb.Kind) || verb.Kind == OperationKind.RunCheck)
+            .Select(verb => Build(OnNode(verb), time));
 
     public static bool MakesRevision(string kind) =>
         kind is OperationKind.Maintenance or OperationKind.EndMaintenance or OperationKind.Drain or OperationKind.Undrain;
@@ -29,7 +30,7 @@ internal static class ActionCommands
 
     private static Command Build(ActionVerb verb, TimeProvider time)
     {
-        var command = verb.Build(ChangeSession.Options);
+        var command = verb.Build(OperationRequest.HasPlan(verb.Kind) ? ChangeSession.Options : [ChangeSession.StateFolder]);
         if (MakesRevision(verb.Kind))
             command.Add(ChangeSession.Without);
         if (verb.Kind == OperationKind.Online)

@@ -43,7 +43,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
 
         request = ActionInput.Of(isForNode ? request with { Node = request.Node ?? self } : request, before.Status.Topology).Request;
         var watch = new ActionWatch(_state, self, before, time, Console.Out, Console.Error) { Seconds = parsed.GetValue(Flags.Timeout) };
-        if (!ActionCommands.MakesRevision(request.Kind) && !await ApproveAsync(request, before.Status))
+        if (OperationRequest.HasPlan(request.Kind) && !ActionCommands.MakesRevision(request.Kind)
+            && !await ApproveAsync(request, before.Status))
             return;
         await (ForLocalAgent(request, self) is { } local ? TellAgentAsync(local, watch) : CarryOutAsync(request, before.Status, watch));
     }

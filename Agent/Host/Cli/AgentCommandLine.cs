@@ -63,6 +63,7 @@ public static class AgentCommandLine
         new SetupCommands().Join(),
         StatusCommands.Status(time),
         StatusCommands.Events(),
+        .. QueryCommands.All(),
         .. ChangeCommands.All(time),
         .. ActionCommands.All(time),
         new TakeOverCommands(time).TakeOver(),

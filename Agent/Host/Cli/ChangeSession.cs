@@ -68,6 +68,7 @@ internal sealed class ChangeSession
             Without = Args.GetValue(Without) ?? [],
             IsDryRun = IsDryRun,
             ShowsAllWarnings = Args.GetValue(Flags.AllWarnings),
+            IsFromFile = Verb is "plan" or "apply",
             MayStop = Verb == "stop",
             Action = action,
             Objections = planned => History.Objections(basis, planned),

@@ -17,6 +17,7 @@ namespace ClusterPortal.Agent.Host.Cli;
 internal static class StatusCommands
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestHandover = TimeSpan.FromSeconds(5);
 
     private static readonly Option<bool> Json = new("--json")
     {
@@ -35,7 +36,7 @@ internal static class StatusCommands
                 throw new AgentException("--check needs a command that ends. Leave out --watch.", ExitCodes.Usage);
             for (string? shown = null; parsed.GetValue(Flags.Watch); await Task.Delay(Interval, time, cancel))
                 shown = Refresh(parsed, shown);
-            var isHealthy = ControlCommands.Show(Read(parsed)).Healthy;
+            var isHealthy = ControlCommands.Show(await ReadSettledAsync(parsed, time, cancel)).Healthy;
             return !parsed.GetValue(Flags.CheckHealth) || (isHealthy ?? throw new AgentException(
                 "The running agent is too old for --check. Run: clusterportal-agent restart")) ? ExitCodes.Ok : (int)ExitCode.Unhealthy;
         });
@@ -63,6 +64,24 @@ internal static class StatusCommands
         return command;
     }
 
+    /// <summary>One look cannot tell a handover that is stuck from one that has just begun, so a check looks again.</summary>
+    private static async Task<ControlResponse> ReadSettledAsync(ParseResult parsed, TimeProvider time, CancellationToken cancel)
+    {
+        var (response, began) = (Read(parsed), time.GetTimestamp());
+        while (parsed.GetValue(Flags.CheckHealth) && response.Provisional == true && time.GetElapsedTime(began) < LongestHandover)
+        {
+            await Task.Delay(Interval, time, cancel);
+            response = Read(parsed);
+        }
+
+        return response;
+    }
+
+    /// <summary>The running agent knows since when a handover has lasted.</summary>
+    private static IReadOnlyList<ClusterProblem>? KnownProblems(string state) =>
+        JsonNode.Parse(ControlClient.Ask(state, new(Members.ReportVerb) { AskPeers = true }).Text!)!["problems"]
+            .Deserialize(ContractJson.Default.IReadOnlyListClusterProblem);
+
     private static ControlResponse Read(ParseResult parsed)
     {
         var (state, format) = (parsed.GetRequiredValue(ChangeSession.StateFolder), parsed.GetRequiredValue(Flags.Output));
@@ -70,16 +89,15 @@ internal static class StatusCommands
         {
             var summary = SummarySocket.Read(state);
             var text = format != "table" ? Format(JsonNode.Parse(summary.Json)!) : parsed.GetValue(Json) ? summary.Json : summary.Text;
-            return new(Ok: true, text) { Healthy = summary.Healthy };
+            return new(Ok: true, text) { Healthy = summary.Healthy, Provisional = summary.Provisional };
         }
 
         if (format == "table")
             return ControlClient.Ask(state, new(parsed.GetValue(Json) ? "report" : "status") { AskPeers = true });
-        var status = ClusterView.Judged(ActionWatch.Look(state, []).View.Status, earlier: null);
-        return new(Ok: true, Format(JsonSerializer.SerializeToNode(status, ContractJson.Default.ClusterStatus)!))
-        {
-            Healthy = status.Verdict!.Grade == "good",
-        };
+        var view = ActionWatch.Look(state, []).View;
+        var status = ClusterView.Judged(view.Status, view.IsProvisional ? KnownProblems(state) : null);
+        return StatusSummary.Response(
+            Format(JsonSerializer.SerializeToNode(status, ContractJson.Default.ClusterStatus)!), ClusterView.Of(status));
 
         string Format(JsonNode document) => string.Concat(new Printer(format).Lines(document).Select(line => Terminal.Safe(line) + "\n"));
     }

@@ -13,6 +13,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Daemon;
@@ -23,6 +24,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     /// <summary>For notify hooks at shutdown, after everything is handed over.</summary>
     private static readonly TimeSpan LongestHooks = TimeSpan.FromSeconds(5);
 
+    private readonly HandoverMemory _handovers = new();
     private readonly StatePart _state;
     private readonly VipsPart _vips;
     private readonly ResourcesPart _resources;
@@ -61,7 +63,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection];
         Control = Commands(commands, status);
         _peers.Serve(Control.AnswerMember);
-        View = new(status, _peers.NewClient());
+        View = new(status, _peers.NewClient(), _handovers);
         Duties = new(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys), Judged = _loop.Judged };
 
         Startup.Announce(host.State, host.IncarnationText, Events, log);
@@ -140,7 +142,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Observer.Joining = () => EndObserving(cutOver);
         var cluster = new ClusterCommands(status, here, relay);
         return new(_state.Node, here, cluster, cutOver,
-            new ControlRequests(host.Identity, host.IncarnationText, status, here, cluster, Director, cutOver),
+            new ControlRequests(host.Identity, host.IncarnationText, status, here, cluster, Director, cutOver, _handovers),
             new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts,
                 _resources.Coordinated,
             _inspection.SupportFiles, () => Memory.Redactor, _health.Unserved, new(host.State, Memory, _revisions, status, relay));

@@ -50,7 +50,11 @@ internal static class CommandLine
             LoginCommands.Login(), LoginCommands.Logout(), StatusCommand.Build(), GetCommand.Build(), EventsCommand.Build(),
             ImportCommand.Build(), CollectCommand.Build(), ReportCommand.Build(), AlertCommands.Build(), AvailabilityCommand.Build(),
             ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), .. EditCommands.All(), RollbackCommand.Build(),
-            OfflineCommands.Validate(), OfflineCommands.Schema(),
+            .. FileVerbs.All().Select(verb => Session.Run(verb.Command, session =>
+            {
+                verb.Run(session.Args, session.Printer);
+                return Task.CompletedTask;
+            })),
             .. ActionCommands.All(), WhatIfCommands.Drill(), WhatIfCommands.Preview(), Operations.Wait(), Operations.Cancel(),
             AccessCommands.Create(), AccessCommands.Delete(),
         ];

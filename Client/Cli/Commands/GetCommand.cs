@@ -1,24 +1,19 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
 internal static class GetCommand
 {
-    public static Command Build() => new("get", "List clusters, nodes, groups, services, revisions, operations and more.")
-    {
+    public static Command Build() => GetVerb.Build("List clusters, nodes, groups, services, revisions, operations and more.",
+    [
         OfPortal("clusters", "List the clusters, the least healthy first.", Listing.Clusters),
-        OfStatus("nodes", "List the nodes and their states.", Listing.Nodes, view => view.Nodes()),
-        OfStatus("groups", "List the groups, where they run and why.", Listing.Groups, view => view.Groups()),
-        OfStatus("services", "List the virtual services and how many real servers are up.", Listing.Services, view => view.Services()),
-        OfStatus("real-servers", "List each service's real servers, and whether they get new connections.",
-            new("service", "server", "drained", "check", "serving"), view => view.RealServers()),
-        Session.Run(new Command("topology", "Print the topology, with secrets masked."), async session =>
+        .. GetVerb.OfStatus.Select(OfStatus),
+        Session.Run(GetVerb.Topology(), async session =>
         {
             var topology = await session.Portal.GetAsync(await session.ClusterAsync() + "/topology");
             session.Printer.Print(topology, () => YamlText.Lines(topology));
@@ -29,7 +24,7 @@ internal static class GetCommand
             var rows = (await session.Portal.GetAsync(await session.ClusterAsync() + "/status"))["failovers"]?.AsArray() ?? [];
             session.Printer.Print(rows, () => FailoverView.Lines(rows.Select(CliJson.Read<FailoverStory>)));
         }),
-        Session.Run(new Command("readiness", "Show which single failures the cluster would not survive."), async session =>
+        Session.Run(GetVerb.Readiness(), async session =>
         {
             var readiness = await session.Portal.GetAsync(await session.ClusterAsync() + "/readiness");
             session.Printer.Print(readiness, () => FailoverView.Lines(CliJson.Read<FailoverReadiness>(readiness)));
@@ -48,7 +43,7 @@ internal static class GetCommand
             new("cluster", "node", "kind", "expires=expiresAt", "used-by=usedBy")),
         OfPortal("audit", "Show the audit log, newest first.",
             new("at", "who", "address", "what", "cluster", "result", "detail"), most: 1_000),
-    };
+    ]);
 
     private static Command OfPortal(string name, string description, Listing listing, int? most = null) =>
         List(new Command(name, description), listing, most, _ => Task.FromResult(name));
@@ -70,14 +65,11 @@ internal static class GetCommand
         });
     }
 
-    private static Command OfStatus(string name, string description, Listing listing, Func<StatusView, JsonArray> select) =>
-        Session.Run(new Command(name, description), async session =>
-        {
-            var rows = select(
-                StatusCommand.ViewOf(session,
-                    await session.Portal.SendAsync(new(HttpMethod.Get, await session.ClusterAsync() + "/status"))));
-            session.Printer.Print(rows, () => listing.Lines(rows));
-        });
+    private static Command OfStatus(GetVerb verb) => Session.Run(new Command(verb.Name, verb.Description), async session =>
+    {
+        var status = await session.Portal.SendAsync(new(HttpMethod.Get, await session.ClusterAsync() + "/status"));
+        verb.Print(StatusCommand.ViewOf(session, status), session.Printer);
+    });
 
     private static Command Diff()
     {

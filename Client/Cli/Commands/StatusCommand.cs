@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
@@ -49,7 +49,8 @@ internal static class StatusCommand
             if (all.Count != 1)
             {
                 var hint = all.Count == 0 ? "Create a cluster with import or apply." : "For details: clusterportal status CLUSTER";
-                return new Screen(all, [.. Listing.Clusters.Lines(all), "", hint], all.All(c => $"{c?["verdict"]?["grade"]}" == "good"));
+                return new Screen(all, [.. Listing.Clusters.Lines(all), "", hint],
+                    all.All(c => StatusCheck.Passes(CliJson.Read<Verdict>(c?["verdict"]))));
             }
 
             cluster = $"{all[0]?["cluster"]?["name"]}";
@@ -59,7 +60,7 @@ internal static class StatusCommand
         var view = ViewOf(session, answer);
         answer.Json["verdict"] = CliJson.Write(view.Verdict);
         answer.Json["problems"] ??= new JsonArray([.. view.Problems.Select(CliJson.Write)]); // a portal before 0.3.0 sends none
-        return new Screen(answer.Json, [.. view.Lines()], view.Verdict.Grade == "good");
+        return new Screen(answer.Json, [.. view.Lines()], StatusCheck.Passes(view.Verdict));
     }
 
     private static async Task WatchAsync(Session session)

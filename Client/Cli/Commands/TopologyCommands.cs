@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Files;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;

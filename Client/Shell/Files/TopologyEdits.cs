@@ -23,6 +23,18 @@ internal sealed record TopologyEdits(IReadOnlyList<string> Set, IReadOnlyList<st
         removed.ForEach(place => place.Remove());
     }
 
+    /// <summary>The path that an edit would give for a JSON pointer.</summary>
+    public static string PathOf(JsonNode? node, string pointer)
+    {
+        if (pointer.Split('/', 3) is not [_, var token, ..])
+            return pointer;
+        var rest = pointer[(token.Length + 1)..];
+        return node is JsonArray list && list.All(entry => entry is JsonObject)
+            && int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var i) && i < list.Count
+            ? JsonPointer.Append("", TopologyDiff.Keys(list)[i]) + PathOf(list[i], rest)
+            : $"/{token}{PathOf((node as JsonObject)?[token], rest)}";
+    }
+
     private static (Place Place, JsonNode? Value) Assignment(JsonNode root, string edit)
     {
         if (edit.Split('=', 2) is not [var path, var text])

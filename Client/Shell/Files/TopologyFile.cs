@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Shared.Contracts;
@@ -20,6 +21,7 @@ internal sealed partial class TopologyFile
 
     private readonly Dictionary<string, Mark> _places = new(StringComparer.Ordinal);
     private readonly Dictionary<AnchorName, string> _anchors = [];
+    private JsonNode? _edited;
 
     public TopologyFile(string path, string text)
     {
@@ -61,13 +63,11 @@ internal sealed partial class TopologyFile
     /// <value>Null: the file names no cluster, or cannot be parsed.</value>
     public string? Name { get; private set; }
 
-    /// <summary>A topology that the user has not seen as text, so its problems have no line numbers.</summary>
-    public static TopologyFile Edited(string json)
+    /// <summary>A topology that the user has not seen as text, so its problems have names in place of lines and positions.</summary>
+    public static TopologyFile Edited(string json) => new("The result", json)
     {
-        var file = new TopologyFile("The result", json);
-        file._places.Clear();
-        return file;
-    }
+        _edited = ParseJson(json) is null ? null : JsonNode.Parse(json),
+    };
 
     public static TopologyFile Read(string path)
     {
@@ -88,6 +88,12 @@ internal sealed partial class TopologyFile
         // Outside syntax errors, the portal's position refers to the JSON that it made of the file.
         if (problem.Code is "not-yaml" or "not-json")
             return $"{Path}: {problem.Severity}: {problem.Message}";
+        if (_edited is not null)
+        {
+            var named = pointer.Length > 0 ? TopologyEdits.PathOf(_edited, pointer) + ": " : "";
+            return $"{problem.Severity}: {named}{Position().Replace(problem.Message, "")}";
+        }
+
         while (pointer.Length > 0 && !_places.ContainsKey(pointer))
             pointer = pointer[..Math.Max(0, pointer.LastIndexOf('/'))];
         var place = _places.TryGetValue(pointer, out var at) ? string.Create(CultureInfo.InvariantCulture, $":{at.Line}:{at.Column}") : "";

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Resources;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Shell.Views;
 
@@ -23,6 +24,10 @@ internal static class Wording
         + (verdict.Data.TryGetValue("clients", out var clients)
             ? " " + Say("VerdictClients", verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
+
+    public static string Outcome(ClientOutcome one) =>
+        $"{one.Seen.Service ?? one.Seen.Address} {ServedView.Word(one.State)}: {one.Message}"
+        + (one is { Seen.Service: null, Addresses: > 1 } ? $" (the worst of {one.Addresses} VIPs of {one.Seen.Group})" : "");
 
     public static string Length(long ms)
     {

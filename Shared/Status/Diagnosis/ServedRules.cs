@@ -67,6 +67,7 @@ internal static class ServedRules
         var subject = first.Service ?? first.Group;
         var isOwnersWord = alike.TrueForAll(one => one.Since is null || one.Evidence == ServedEvidence.Traffic)
             && observers.TrueForAll(node => owners.Contains(node) && view.ReportOf(node) is not { Traffic: null, Routes: null });
+        var isOnlyPing = !isDown && alike.TrueForAll(one => one is { LacksOnlyPing: true, LossyFor: [] });
         return new(isDown ? ProblemCode.NotServed : ProblemCode.PartlyServed, isDown ? Critical : Warning, kind, subject,
             isDown ? (Sentence)$"{what} is not served. {Sentence.Reported(first.Message)}"
                 : first.State == ServedState.Unverified ? (Sentence)$"{what} may not be served. {Sentence.Reported(first.Message)}"
@@ -80,7 +81,7 @@ internal static class ServedRules
             Nodes = isDown ? owners : observers,
             Since = isDown ? alike.Min(one => one.Since) : null,
             Data = [("address", first.Address), ("group", first.Group), ("service", first.Service), ("observers", Names(observers)),
-                ("reason", !isOwnersWord ? null : isDown ? "no-route" : "stalls")],
+                ("reason", isOwnersWord ? (isDown ? "no-route" : "stalls") : isOnlyPing ? StatusCheck.NoPing : null)],
             Suspects = [.. known.Where(cause => isDown ? Explains(cause, first, owners, view) : IsOn(cause, observers))
                 .Select(c => c.Key)],
         };

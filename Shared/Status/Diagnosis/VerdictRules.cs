@@ -29,7 +29,7 @@ internal static class VerdictRules
         ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
         ProblemCode.FewerDirectors,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
-        ProblemCode.NotBalanced,
+        ProblemCode.NotBalanced, StatusCheck.NoPing,
     ];
 
     public static Verdict Of(ClusterView view)
@@ -92,6 +92,7 @@ internal static class VerdictRules
     private static int Rank(ClusterView view, ClusterProblem problem) => Array.IndexOf(Precedence, problem switch
     {
         _ when problem.Data.ContainsKey("warning") => NodeFault,
+        { Code: ProblemCode.PartlyServed } when problem.Data.GetValueOrDefault("reason") == StatusCheck.NoPing => StatusCheck.NoPing,
         { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked } when Unanswered(view, problem) is not null =>
             ProblemCode.AddressNowhere,
         { Code: ProblemCode.ConditionFailed } when problem.Nodes.Any(view.Group(problem.Data["group"])!.Owners.Contains) =>

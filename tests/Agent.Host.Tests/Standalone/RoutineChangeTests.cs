@@ -147,6 +147,32 @@ public sealed class RoutineChangeTests : IDisposable
         Pair.Until(() => Pair.Session(requests: 1, timeoutMs: 200) > 0, "the VIP does not return");
     }
 
+    [RootFact]
+    public void A_node_lists_previews_validates_and_runs_checks()
+    {
+        Pair.Form();
+        Assert.Matches("vip +started +a", Pair.Command(2, "get groups"));
+        Assert.Contains("10.88.0.50", Pair.Command(2, "get topology -o json"));
+        Assert.Contains("single failures simulated", Pair.Command(2, "get readiness"));
+        Assert.Matches("vip +a +b", Pair.Command(2, "preview --lose a"));
+        Assert.Contains("has no node", Pair.Command(2, "preview --lose z", exitCode: 4));
+        Assert.Contains("warning: /groups/vip/conditions/web: ",
+            Pair.Command(1, """edit --dry-run --add '/groups/vip/conditions={"name": "web", "kind": "tcp", "port": 81}'"""));
+
+        File.WriteAllText(Pair.PathOf("secret"), "hunter2");
+        Apply(1, Export(1) + """
+            virtualServices:
+            - name: web
+              address: 10.88.0.60
+              port: 80
+              check: { type: connect, timeoutMs: 9000, password: { fromFile: secret } }
+              realServers: [{ address: 10.88.0.3 }, { address: 10.88.0.99 }]
+            """, "--no-wait --allow stop");
+        Assert.Contains("is valid", Pair.Command(1, $"validate -f {Pair.PathOf("edit.yaml")}"));
+        Pair.Command(1, $"validate -f {Pair.PathOf("secret")}", exitCode: 4);
+        Assert.Matches("(?s)b: 10.88.0.3:80 is up.*b: 10.88.0.99:80 is down", Pair.Command(1, "run-check web --node b"));
+    }
+
     private void WaitForVerdict(int host, string title) =>
         Pair.Until(() => Pair.Command(host, "status").StartsWith($"verdict     {title}", StringComparison.Ordinal), $"it is not {title}");
 

@@ -97,7 +97,7 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
     [InlineData(2, "PATH=VALUE", "edit --set /description")]
     [InlineData(2, "not valid JSON", "edit --add /nodes={")]
     [InlineData(4, "The list has: vip.", "stop vop")]
-    [InlineData(4, "prioritty", "edit --set /nodes/lb1/prioritty=1")]
+    [InlineData(4, "error: /nodes/lb1/prioritty: ", "edit --set /nodes/lb1/prioritty=1")]
     [InlineData(0, "/groups/vip/disabled", "stop vip --dry-run")]
     public async Task A_mistake_or_a_dry_run_is_explained_and_changes_nothing(int code, string text, string arguments)
     {

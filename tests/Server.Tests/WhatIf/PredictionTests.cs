@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Drills;
-using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -56,10 +55,10 @@ public sealed class PredictionTests
         var topology = Three with { PingGroups = [new PingGroup { Name = "gateway", Addresses = ["192.0.2.1"] }] };
         var question = new WhatIfQuestion { PingsLost = [new PingLoss("host1", "gateway")] };
         Assert.Equal("host2", Ask(Pictures.Healthy(topology, "host1"), question).Groups[0].After);
-        Assert.Null(WhatIfService.UnknownPing(question.PingsLost, topology, topology));
-        Assert.NotNull(WhatIfService.UnknownPing(question.PingsLost, topology, Three));
-        Assert.NotNull(WhatIfService.UnknownPing([new PingLoss("host9", "gateway")], topology, topology));
-        Assert.NotNull(WhatIfService.UnknownPing([null!], topology, topology));
+        Assert.Null(FaultNames.UnknownPing(question.PingsLost, topology, topology));
+        Assert.NotNull(FaultNames.UnknownPing(question.PingsLost, topology, Three));
+        Assert.NotNull(FaultNames.UnknownPing([new PingLoss("host9", "gateway")], topology, topology));
+        Assert.NotNull(FaultNames.UnknownPing([null!], topology, topology));
     }
 
     /// <summary>The steps of the experiment in which links are cut one after the other, as the protocol's own scenario has them.</summary>

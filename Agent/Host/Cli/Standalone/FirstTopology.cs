@@ -54,7 +54,7 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             report = Importer.Read(request);
         foreach (var line in ImportText.Summary(report))
             output.WriteLine(line);
-        foreach (var line in report.Lines.Where(line => line.Outcome is ImportOutcome.Error or ImportOutcome.Warning))
+        foreach (var line in report.Lines.Where(line => line.Outcome is ImportOutcome.Error)) // the summary has the warnings
             output.WriteLine($"{line.File}:{line.Line}:{line.Column}: {line.Message}");
         var topology = report.Topology
             ?? throw new AgentException("The files cannot be imported. Correct or answer what is listed above.", ExitCodes.ConfigErrors);

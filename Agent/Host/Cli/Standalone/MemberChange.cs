@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
@@ -20,6 +21,9 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
     public IReadOnlyList<string> Without { get; init; } = [];
 
     public bool IsDryRun { get; init; }
+
+    /// <value>The user has the draft as a file, in which positions mean something.</value>
+    public bool IsFromFile { get; init; }
 
     public bool ShowsAllWarnings { get; init; }
 
@@ -52,7 +56,9 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         Refuse(plan.Refusal);
         var shown = ShownPlan.OnNode(plan) with { Objections = Objections(plan.Changes) };
         var printed = Approval.IsStrict && !IsDryRun ? shown with { Objections = [] } : shown; // the refusal lists them
-        Print([.. PlanView.Warnings(plan, ShowsAllWarnings), .. PlanView.Lines(printed, ShowsAllWarnings), .. commit.Warnings(draft)]);
+        Print(PlanView.Warnings(plan, ShowsAllWarnings,
+            IsFromFile ? null : TopologyFile.Edited(CanonicalJson.Write(Secrets.Hide(draft))).Describe));
+        Print([.. PlanView.Lines(printed, ShowsAllWarnings), .. commit.Warnings(draft)]);
         if (IsDryRun)
             return (shown, held.Revision);
         if (!MayStop)

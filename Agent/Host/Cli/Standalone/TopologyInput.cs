@@ -32,12 +32,14 @@ internal static class TopologyInput
         }
     }
 
-    /// <summary>YAML or JSON.</summary>
+    /// <summary>YAML or JSON, with the secrets that it refers to.</summary>
     public static ClusterTopology Read(string path, string? text = null)
     {
         text ??= ReadText(path);
         if (string.IsNullOrWhiteSpace(text))
             throw new AgentException($"{path} is empty. Give a topology in YAML or JSON.", ExitCodes.ConfigErrors);
+        if (ResolvedTopology.WithSecrets(new(path, text)) is { HasSecrets: true } resolved)
+            text = resolved.Problems is [] ? resolved.Json : throw Invalid(path, resolved.Problems);
         try
         {
             var parsed = CanonicalJson.Parse(text);

@@ -35,7 +35,7 @@ internal sealed class CommandTable(
         new("confirm-fenced", Portal: AtOnce(here.ConfirmFenced), Socket: call => cluster.ConfirmFenced(call.Command),
             Member: c => new(here.ConfirmFenced(c))),
         new("drill", Portal: AtOnce(here.Practise), Socket: call => control.Drill(call.Command)),
-        new("run-check", Portal: here.RunCheckAsync),
+        new("run-check", Portal: here.RunCheckAsync, Member: c => new(secrets().Clean(here.RunCheckForMember(c)))),
         new("self-test", Portal: here.SelfTestAsync),
         new(AgentDescription.Verb, Portal: NodeCommands.DescribeAsync,
             Member: c => new(NodeCommands.DescribeAsync(c).GetAwaiter().GetResult())),

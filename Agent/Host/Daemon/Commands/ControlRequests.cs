@@ -5,13 +5,14 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Daemon.Commands;
 
 /// <summary>The control socket's handlers for this node alone. They word the result for the command line.</summary>
 internal sealed class ControlRequests(
     AgentIdentity identity, string incarnation, StatusReporter status, NodeCommands commands, ClusterCommands cluster,
-    Director director, CutOverCommands cutOver)
+    Director director, CutOverCommands cutOver, HandoverMemory handovers)
 {
     public const string Sender = "command line";
 
@@ -20,15 +21,17 @@ internal sealed class ControlRequests(
     {
         var (peers, own) = (askPeers ? cluster.Survey() : PeerReports.None, status.Report());
         var view = peers.ViewFrom(own, status.Topology);
-        return new(true, StatusText.Of(own, peers, view, identity.Cluster, portal)) { Healthy = StatusSummary.IsHealthy(view) };
+        view = askPeers ? handovers.Judge(view) : view;
+        return StatusSummary.Response(StatusText.Of(own, peers, view, identity.Cluster, portal), view);
     }
 
     /// <param name="askPeers">Adds the cluster's verdict and problems.</param>
     public ControlResponse Report(bool askPeers)
     {
         var (peers, own) = (askPeers ? cluster.Survey() : null, status.Report());
-        var (json, view) = (JsonSerializer.SerializeToNode(own, ContractJson.Default.NodeReport)!, peers?.ViewFrom(own, status.Topology));
-        return new(true, StatusSummary.WithVerdict(json, view)) { Healthy = StatusSummary.IsHealthy(view) };
+        var view = peers is null ? null : handovers.Judge(peers.ViewFrom(own, status.Topology));
+        var json = JsonSerializer.SerializeToNode(own, ContractJson.Default.NodeReport)!;
+        return StatusSummary.Response(StatusSummary.WithVerdict(json, view), view);
     }
 
     public ControlResponse CutOver(AgentCommand command) =>

@@ -28,6 +28,10 @@ internal sealed class NodeCommands(
 
     public Task<CommandResult> RunCheckAsync(AgentCommand command) => CheckNow.RunAsync(memory.Topology, command, time);
 
+    /// <summary>Ends before the relay gives up, so that a silent server is not taken for a silent node.</summary>
+    public CommandResult RunCheckForMember(AgentCommand command) =>
+        CheckNow.RunAsync(memory.Topology, command, time, longestMs: 3_000).GetAwaiter().GetResult();
+
     public Task<CommandResult> SelfTestAsync(AgentCommand command) => director.SelfTestAsync(command.Service, command.Target);
 
     public CommandResult Cleanup(AgentCommand command)

@@ -7,7 +7,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Monitoring;
 
 /// <summary>The cluster's view for metrics and ordinary users. However often they ask, the members are asked once a second.</summary>
 /// <param name="relay">Its own, so that no monitor holds up an operator's command.</param>
-internal sealed class MonitoredView(StatusReporter status, RelayClient relay)
+internal sealed class MonitoredView(StatusReporter status, RelayClient relay, HandoverMemory handovers)
 {
     private static readonly TimeSpan Lasts = TimeSpan.FromSeconds(1);
 
@@ -20,7 +20,7 @@ internal sealed class MonitoredView(StatusReporter status, RelayClient relay)
         lock (_lock)
         {
             if (LeaseClock.Now >= _latest.Until)
-                _latest = (status.Survey(relay).ViewFrom(status.Report(), status.Topology), LeaseClock.Now + Lasts);
+                _latest = (handovers.Judge(status.Survey(relay).ViewFrom(status.Report(), status.Topology)), LeaseClock.Now + Lasts);
             return _latest.View;
         }
     }

@@ -47,6 +47,9 @@ public sealed record ControlResponse(bool Ok, string? Text = null, string? Error
     /// <value>For status and report: the verdict is good. Null from an agent before 0.5.0.</value>
     public bool? Healthy { get; init; }
 
+    /// <value>For status and report: a handover is under way, which will soon end or become critical.</value>
+    public bool? Provisional { get; init; }
+
     /// <value>The last answer of this process: the socket is given up before it is sent, and this is called after it.</value>
     [JsonIgnore]
     public Action? Farewell { get; init; }

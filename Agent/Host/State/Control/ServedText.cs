@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -15,7 +16,7 @@ internal static class ServedText
         {
             // A test can pass although clients get nothing, as from a database that cannot commit.
             var outcome = view.Clients.FirstOrDefault(known => one.State == ServedState.Served && known.Seen == one) ?? new(one, 1, null);
-            yield return ("clients", $"{one.Service ?? one.Address} {ServedView.Word(outcome.State)}: {outcome.Message}");
+            yield return ("clients", Wording.Outcome(outcome with { Addresses = 1 }));
         }
 
         if (all.Count > MostLines)

@@ -6,13 +6,15 @@ using ClusterPortal.Shared.Status;
 namespace ClusterPortal.Agent.Host.State.Control;
 
 /// <summary>The cluster's verdict and problems, which every local user may read.</summary>
-internal sealed record StatusSummary(bool Healthy, string Text, string Json)
+internal sealed record StatusSummary(bool Healthy, string Text, string Json, bool Provisional = false)
 {
     /// <param name="view">Null: the node has no topology yet.</param>
     public static StatusSummary Of(string node, ClusterView? view) =>
-        new(IsHealthy(view), StatusText.Summary(view), WithVerdict(new JsonObject { ["node"] = node }, view));
+        new(StatusCheck.Passes(view?.Verdict), StatusText.Summary(view), WithVerdict(new JsonObject { ["node"] = node }, view),
+            view?.IsProvisional == true);
 
-    public static bool IsHealthy(ClusterView? view) => view?.Verdict.Grade == "good";
+    public static ControlResponse Response(string text, ClusterView? view) =>
+        new(Ok: true, text) { Healthy = StatusCheck.Passes(view?.Verdict), Provisional = view?.IsProvisional };
 
     /// <summary>As one line of JSON.</summary>
     public static string WithVerdict(JsonNode document, ClusterView? view)

@@ -1,9 +1,8 @@
 using System.Text;
 using ClusterPortal.Client.Shell.Errors;
-using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Client.Cli.Files;
+namespace ClusterPortal.Client.Shell.Files;
 
 /// <summary>Reads the secret that a topology file refers to.</summary>
 internal static class SecretSources

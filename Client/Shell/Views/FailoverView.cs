@@ -1,8 +1,7 @@
 using ClusterPortal.Client.Shell.Output;
-using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
-namespace ClusterPortal.Client.Cli.Views;
+namespace ClusterPortal.Client.Shell.Views;
 
 /// <summary>Past failovers, and the readiness for the next.</summary>
 internal static class FailoverView

@@ -1,13 +1,12 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Client.Cli.Views;
+namespace ClusterPortal.Client.Shell.Views;
 
 /// <summary>A cluster on one screen. Only recent reports count: what a disconnected agent said last is not shown as current.</summary>
 internal sealed partial class StatusView
@@ -54,7 +53,7 @@ internal sealed partial class StatusView
 
         IEnumerable<string>[] sections =
         [
-            Section("Clients:", [.. _view.Clients.OrderBy(one => one.Rank).Select(ClientLine)], MostRows),
+            Section("Clients:", [.. _view.Clients.OrderBy(one => one.Rank).Select(Wording.Outcome)], MostRows),
             Listing.Nodes.Lines(Nodes()),
             Shortened(Listing.Groups, Groups(), "groups", row => $"{row?["state"]}" == "started"),
             Shortened(Listing.Services, Services(), "services", row => JsonNode.DeepEquals(row?["up"], row?["servers"])),
@@ -81,10 +80,6 @@ internal sealed partial class StatusView
         title, .. lines.Take(mostLines).Select(line => "  " + line),
         .. lines.Count > mostLines ? [$"  and {lines.Count - mostLines} more: clusterportal status -o yaml"] : Array.Empty<string>(),
     ];
-
-    private static string ClientLine(ClientOutcome one) =>
-        $"{one.Seen.Service ?? one.Seen.Address} {ServedView.Word(one.State)}: {one.Message}"
-        + (one is { Seen.Service: null, Addresses: > 1 } ? $" (the worst of {one.Addresses} VIPs of {one.Seen.Group})" : "");
 
     private JsonObject NodeRow(NodeStatus node)
     {

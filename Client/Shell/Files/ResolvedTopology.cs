@@ -3,11 +3,10 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Errors;
-using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Client.Cli.Files;
+namespace ClusterPortal.Client.Shell.Files;
 
 /// <summary>A topology file as JSON, with values in place of its secret references.</summary>
 /// <param name="Json">Of no use if there are problems.</param>

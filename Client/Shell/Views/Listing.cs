@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Output;
-using ClusterPortal.Client.Shell.Views;
 
-namespace ClusterPortal.Client.Cli.Views;
+namespace ClusterPortal.Client.Shell.Views;
 
 /// <summary>The columns in which a JSON list is shown.</summary>
 /// <param name="columns">Each is a member's name, or HEADER=path with dots between the names.</param>
