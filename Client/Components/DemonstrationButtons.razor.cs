@@ -18,24 +18,31 @@ public sealed partial class DemonstrationButtons
     [Parameter, EditorRequired]
     public IPortal Portal { get; set; } = null!;
 
-    /// <summary>The chosen node; at first whoever holds an address.</summary>
-    private string Node(ClusterStatus status) =>
-        _node ??= Consequences.Holders(status, Page.Now) is [var holder, ..] ? holder : status.Nodes[0].Name;
-
-    private void Ask(string verb)
+    /// <summary>Repairs come first, and then the faults of whoever holds a VIP.</summary>
+    private IEnumerable<(string Verb, string Node)> Offers()
     {
-        _verb = verb;
-        var (chosen, view) = (Node(Page.Status!), Page.View);
-        // After a failover the selector shows the new owner, which needs no power.
-        if (verb == "start" && view.IsSeenByPeers(chosen))
-            _node = view.Status.Nodes.FirstOrDefault(node => !view.IsSeenByPeers(node.Name))?.Name ?? chosen;
+        var view = Page.View;
+        return from node in view.Status.Nodes.Select(node => node.Name)
+               let verbs = Verbs(node)
+               orderby verbs[0] != "start", verbs[0] == "kill", !view.AddressesOn(node).Any()
+               from verb in verbs
+               select (verb, node);
+
+        string[] Verbs(string node) => !view.IsReporting(node) ? ["start"] : view.IsSeenByPeers(node) ? ["kill", "cut"] : ["plug", "kill"];
+    }
+
+    private string Label((string Verb, string Node) offer) => L.Say("Demo_" + offer.Verb, ("node", offer.Node));
+
+    private void Ask((string Verb, string Node) offer)
+    {
+        (_verb, _node) = offer;
         _dialog?.Show();
     }
 
     private string Consequence(ClusterStatus status)
     {
         if (_verb != "kill")
-            return L.Say("Demo_start_Text", ("node", _node));
+            return L.Say($"Demo_{_verb}_Text", ("node", _node));
         var (addresses, connections) = Consequences.OfLosing(status, _node ?? "", Page.Now);
         return addresses.Count == 0
             ? L.Say("Demo_kill_TextNone", ("node", _node))

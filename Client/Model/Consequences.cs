@@ -6,10 +6,6 @@ namespace ClusterPortal.Client.Model;
 /// <summary>What an action would touch, in figures of now.</summary>
 public static class Consequences
 {
-    /// <summary>Nodes that answer for an address.</summary>
-    public static IReadOnlyList<string> Holders(ClusterStatus status, DateTimeOffset now) =>
-        [.. ClusterView.Of(status, now).Reports.Where(r => r.HeldAddresses().Any()).Select(r => r.Node)];
-
     /// <summary>The addresses that leave the node, and the active connections in its table.</summary>
     public static (IReadOnlyList<string> Addresses, long Connections) OfLosing(ClusterStatus status, string node, DateTimeOffset now)
     {

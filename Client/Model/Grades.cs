@@ -46,6 +46,24 @@ public static class Grades
         _ => "waiting",
     };
 
+    public static string Of(ServiceLevel level) => level switch
+    {
+        ServiceLevel.Down or ServiceLevel.EstimatedDown => "bad",
+        ServiceLevel.Partial => "warn",
+        ServiceLevel.Served => "good",
+        _ => "waiting",
+    };
+
+    public static string Key(CopyView copy) => copy.State switch
+    {
+        "replicating" => "Copies_Replicating",
+        "behind" => "Copies_Behind",
+        "starting" => "Copies_Starting",
+        "stopped" => "Copies_Stopped",
+        "needs-rebuild" => "Copies_NeedsRebuild",
+        _ => copy.Running is { Primary: true } ? "Copies_Primary" : "Copies_Secondary",
+    };
+
     public static string Of(PathState state) => state switch
     {
         PathState.Up => "good",

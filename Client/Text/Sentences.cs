@@ -42,12 +42,17 @@ public static class Sentences
         var sentence = verdict.Data.TryGetValue("warning", out var warning)
             ? localizer.Say(key, ("nodes", verdict.Data["nodes"]), ("warning", localizer.Warning(warning)))
             : localizer.Say(key, verdict.Data);
-        if (verdict.Data.TryGetValue("clients", out var clients))
-            sentence += " " + localizer.Say("VerdictClients_" + verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data);
+        sentence = $"{sentence} {localizer.Clients(verdict.Data)}".TrimEnd();
         return verdict.Data.TryGetValue("previousRule", out var rule)
             ? $"{sentence} {localizer.Say("PreviousRule_" + rule, verdict.Data)}"
             : sentence;
     }
+
+    /// <summary>What the tests show; empty if there is nothing to test.</summary>
+    public static string Clients(this IStringLocalizer localizer, IReadOnlyDictionary<string, string> evidence) =>
+        evidence.TryGetValue("clients", out var clients)
+            ? localizer.Say("VerdictClients_" + evidence.GetValueOrDefault("evidence", clients), evidence)
+            : "";
 
     /// <summary>What moved, from where to where.</summary>
     public static string Move(

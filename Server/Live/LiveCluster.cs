@@ -272,7 +272,9 @@ public sealed class LiveCluster : IDisposable
         if (isNews)
             _throttle.Turn(AtMostEvery);
         (_shown, _shownFresh, _hasUnshownConfirmation) = (_picture, fresh, false);
-        var status = ClusterView.Judged(_shown.Snapshot(_snapshots.Now.Version + 1, now), _snapshots.Now.Problems);
+        var last = _snapshots.Now;
+        var next = _shown.Snapshot(last.Version + 1, now) with { Recent = last.Recent ?? RecentService.None };
+        var status = ClusterView.Judged(next, last.Problems);
         if (isNews)
             _firstStarts = _firstStarts.With(ClusterView.Of(status));
         _snapshots.Publish(status);

@@ -17,6 +17,10 @@ public sealed record ClusterStatus
     /// <value>The node that has collected the reports; null: the portal.</value>
     internal string? SeenFrom { get; init; }
 
+    /// <value>For the dashboard; null in a stored or transmitted snapshot.</value>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public Status.RecentService? Recent { get; init; }
+
     /// <value>As of <see cref="At"/>; null in snapshots of earlier releases.</value>
     public Verdict? Verdict { get; init; }
 

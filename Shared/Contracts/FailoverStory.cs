@@ -24,6 +24,9 @@ public sealed record FailoverStory
     /// <value>What a client measured; null when no probe runs or none was lost.</value>
     public double? ClientGapMs { get; init; }
 
+    /// <value>The measured gap, or without one an estimate from the nodes' events; null: unknown, or the move has not ended.</value>
+    public double? DowntimeMs { get; init; }
+
     public IReadOnlyList<FailoverPhase> Phases { get; init; } = [];
 
     public IReadOnlyList<FailoverLane> Lanes { get; init; } = [];

@@ -28,6 +28,11 @@ public sealed class ClusterView
     private Verdict? _verdict;
     private ServedView? _served;
     private IReadOnlyList<ClientOutcome>? _clients;
+    private IReadOnlyList<RootCause>? _rootCauses;
+    private IReadOnlyList<MoveView>? _moves;
+    private IReadOnlyList<ProbeGap>? _gaps;
+    private IReadOnlyDictionary<string, string>? _evidence;
+    private ServiceLevels? _levels;
 
     private ClusterView(ClusterStatus status, DateTimeOffset now)
     {
@@ -102,6 +107,27 @@ public sealed class ClusterView
 
     public Verdict Verdict => _verdict ??= VerdictRules.Of(this);
 
+    /// <value>What the tests show of the clients, with the names that <see cref="Verdict"/> uses in its data.</value>
+    public IReadOnlyDictionary<string, string> Evidence => _evidence ??= VerdictRules.Evidence(this);
+
+    public IReadOnlyList<RootCause> RootCauses => _rootCauses ??= RootCause.Of(Problems);
+
+    /// <value>The cause of the problem that gives the verdict; null: the cluster is healthy.</value>
+    public RootCause? LeadingCause => VerdictRules.Worst(this) is { } worst
+        ? RootCauses.First(root => root.Consequences.Append(root.Problem).Any(problem => ReferenceEquals(problem, worst)))
+        : null;
+
+    /// <value>Those under way.</value>
+    public IReadOnlyList<MoveView> Moves => _moves ??= MoveView.Of(this);
+
+    /// <value>The move that says more than the verdict; null: none.</value>
+    public MoveView? LeadingMove => MoveView.Leading(this);
+
+    /// <value>Those among the recent events, newest first.</value>
+    public IReadOnlyList<ProbeGap> Gaps => _gaps ??= [.. ProbeGap.Of(this)];
+
+    public ServiceLevels Levels => _levels ??= new(this);
+
     public static ClusterView Of(ClusterStatus status, DateTimeOffset now) => Views.Of(status, now);
 
     /// <summary>At the time of the snapshot. The portal publishes a new one whenever a report grows too old.</summary>
@@ -121,6 +147,7 @@ public sealed class ClusterView
         {
             Verdict = view.Verdict,
             Served = view.Served.All,
+            Recent = status.Recent?.With(view),
             Problems = [.. view.Problems.Take(MostProblems)],
             ProblemsOmitted = view.Problems.Count > MostProblems ? view.Problems.Count - MostProblems : null,
         };
@@ -175,6 +202,14 @@ public sealed class ClusterView
 
     public ServerHealth HealthOn(IReadOnlyCollection<string> nodes, string service) =>
         new(ChecksOf(service).Where(found => nodes.Contains(found.Node, StringComparer.Ordinal)).Select(found => found.Check));
+
+    /// <summary>The time of an event on the portal's clock. A difference of under 2 s may be only the delay of a report.</summary>
+    /// <param name="node">Whose clock gave it; null: any member's.</param>
+    public DateTimeOffset OnPortalClock(string? node, DateTimeOffset at) =>
+        _current.Values.Concat(_probes).FirstOrDefault(one => node is null || one.Name == node) is { } source
+        && (source.CountersAt ?? source.ReportedAt) - source.Report!.At is { TotalSeconds: > 2 or < -2 } skew
+            ? new(Math.Clamp(at.UtcTicks + skew.Ticks, DateTimeOffset.UnixEpoch.Ticks, Status.At.UtcTicks), TimeSpan.Zero)
+            : at;
 
     /// <summary>A time from a current report on the portal's clock, whatever the node's clock shows.</summary>
     internal DateTimeOffset? OnPortalClock(NodeReport report, DateTimeOffset? at) =>

@@ -10,11 +10,10 @@ public sealed class ClientPanelTests : Circuit
     [Theory]
     [InlineData("en", "Its client check passes on web1.", "12 min", "Node failure")]
     [InlineData("zh-Hans", "服务正常", "12 分钟", "已从 lvs-master 迁移到 lvs-backup")]
-    public void The_status_begins_with_what_clients_get_and_lists_each_outage(string culture, string seen, string length, string cause)
+    public void The_status_shows_what_clients_get_and_lists_each_outage(string culture, string seen, string length, string cause)
     {
         Use(culture);
         var page = Show(SamplesServed.Observed(Samples.Healthy()));
-        Assert.Equal("clients", page.Find("section.panel").Id);
         page.FindAll(".client button")[^1].Click();
 
         var row = page.FindAll(".client")[^1];

@@ -70,7 +70,7 @@ public sealed class ClusterPageTests : Circuit
         Portal.User = new PortalUser("li", Roles.Operator);
         var page = Press(Visit(), "#nodes tbody tr:first-child", "Standby…");
         Assert.Equal("clusterportal standby lvs-master -c web-pair", page.Find(".cli pre").TextContent);
-        Assert.Equal(["Drain"], page.FindAll(SecondServer + " button").Select(b => b.TextContent));
+        Assert.Equal(["Drain", "Check now"], page.FindAll(SecondServer + " [popover] button").Select(b => b.TextContent));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class ClusterPageTests : Circuit
     public void A_viewer_has_no_buttons()
     {
         (Portal.User, Portal.Status) = (new PortalUser("li", Roles.Viewer), Samples.Healthy() with { Demonstration = true });
-        Assert.Empty(Visit("groups").FindAll("button:not(.client [aria-expanded])"));
+        Assert.Empty(Visit("groups").FindAll("button:not(.client [aria-expanded], #now [aria-pressed])"));
     }
 
     [Theory]
@@ -110,11 +110,11 @@ public sealed class ClusterPageTests : Circuit
     public void Without_reports_a_group_is_unknown_and_the_map_has_no_rates()
     {
         var page = Visit();
-        Assert.Contains("conn/s", page.Find("svg.map").TextContent);
+        Assert.Contains("connections/s", page.Find(".path").TextContent);
         Clock.Advance(TimeSpan.FromSeconds(9));
         page.WaitForElement(".group .state.unknown");
         Assert.DoesNotContain("Not running", page.Find("#groups").TextContent);
-        Assert.DoesNotContain("conn/s", page.Find("svg.map").TextContent);
+        Assert.DoesNotContain("connections/s", page.Find(".path").TextContent);
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class LongListTests : Circuit
         var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
         Assert.Equal(["shop-666", "shop-042", "shop-000"], First(page, 3));
         Assert.Contains("9 of 10 up", page.FindAll("#services tbody tr[aria-rowindex]")[1].TextContent);
-        page.Find("button[aria-pressed]").Click();
+        page.Find("#services button[aria-pressed]").Click();
         Assert.Equal(["shop-666", "shop-042"], First(page, 3));
     }
 

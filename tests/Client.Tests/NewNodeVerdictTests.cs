@@ -15,7 +15,7 @@ public sealed class NewNodeVerdictTests : Circuit
         Assert.Equal("A node has no agent yet", banner.Find("strong").TextContent);
         Assert.Contains("No agent is enrolled on web2. Create the install command on the Status page",
             banner.Markup, StringComparison.Ordinal);
-        Assert.Equal("help/troubleshooting/no-agent", banner.Find("a").GetAttribute("href"));
+        Assert.Equal("clusters/web-pair/map#problems", banner.Find("a").GetAttribute("href"));
         Assert.DoesNotContain("previous", banner.Markup, StringComparison.Ordinal);
     }
 
@@ -78,7 +78,9 @@ public sealed class NewNodeVerdictTests : Circuit
         };
     }
 
-    private IRenderedComponent<VerdictBanner> Banner(ClusterStatus status) =>
-        Render<VerdictBanner>(p => p.Add(b => b.Verdict, ClusterJudge.Verdict(status, Samples.Now)).Add(b => b.Now, Samples.Now)
-            .Add(b => b.Last, status.Failovers is [var last] ? last : null));
+    private IRenderedComponent<VerdictBanner> Banner(ClusterStatus status)
+    {
+        Portal.Status = status;
+        return Visit().FindComponent<VerdictBanner>();
+    }
 }

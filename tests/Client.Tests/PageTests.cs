@@ -16,6 +16,7 @@ public sealed class PageTests : Circuit
         Portal.Status = Samples.FailedOver();
         var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
         Assert.Contains(verdict, page.Find("[role=status]").TextContent);
+        page.Find("#now [aria-pressed=false]").Click();
         Assert.Contains(partition, page.Find("svg.map").TextContent, StringComparison.OrdinalIgnoreCase);
         Assert.Equal(4, page.FindAll("svg.map g.node rect[width='172']").Count);
     }
@@ -125,7 +126,7 @@ public sealed class PageTests : Circuit
         Portal.Status = Samples.Healthy() with { Demonstration = true };
         Portal.Refusal = new PortalError("forbidden", "");
         var page = Render<Failover>(p => p.Add(f => f.Cluster, "web-pair"));
-        page.FindAll("header button")[1].Click();
+        page.Find("header button").Click();
         page.Find("dialog button.primary").Click();
         Assert.Contains("Your role does not allow this", page.Find("dialog [role=alert]").TextContent);
     }

@@ -64,6 +64,6 @@ public sealed class RemedyTests : Circuit
     public void A_verdict_links_to_its_remedy_if_it_has_one(string word, string reason, int links)
     {
         var verdict = new Verdict("warn", word, new Dictionary<string, string>(StringComparer.Ordinal) { ["reason"] = reason });
-        Assert.Equal(links, Render<VerdictBanner>(p => p.Add(b => b.Verdict, verdict).Add(b => b.Now, Samples.Now)).FindAll("a").Count);
+        Assert.Equal(links, Render<RemedyLink>(p => p.Add(l => l.Topic, RemedyTopics.OfVerdict(verdict))).FindAll("a").Count);
     }
 }

@@ -100,7 +100,7 @@ public sealed class TruePageTests : Circuit
     [Theory]
     [InlineData("en", "lvs-master is lost", "Group lvs is down: it may still run on lvs-master")]
     [InlineData("zh-Hans", "lvs-master 已失联", "资源组 lvs 已中断：它可能仍在尚未隔离的 lvs-master 上运行")]
-    public void The_cluster_page_lists_the_outage_above_its_cause_and_offers_the_remedy(string culture, string cause, string effect)
+    public void The_cluster_page_folds_the_outage_under_its_cause_and_offers_the_remedy(string culture, string cause, string effect)
     {
         Use(culture);
         Portal.Status = Samples.FailedOver().AsHypervisors().With("lvs-backup", r => r with { Groups = [] }).WithPlan(new PlacementReport
@@ -114,10 +114,10 @@ public sealed class TruePageTests : Circuit
         var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
         var problems = page.FindAll("[aria-labelledby=problems] li");
         Assert.Equal(2, problems.Count);
-        Assert.Contains(cause, problems[1].TextContent, StringComparison.Ordinal);
-        Assert.Contains("41", problems[1].QuerySelector("time")!.TextContent, StringComparison.Ordinal); // its last heartbeat
-        Assert.Contains(effect, problems[0].TextContent, StringComparison.Ordinal);
-        page.Find("[aria-labelledby=problems] button").Click();
+        Assert.Contains(cause, problems[0].TextContent, StringComparison.Ordinal);
+        Assert.Contains("41", problems[0].QuerySelector("time")!.TextContent, StringComparison.Ordinal); // its last heartbeat
+        Assert.Contains(effect, problems[0].QuerySelector("details")!.TextContent, StringComparison.Ordinal);
+        page.Find(".verdict .next button").Click();
         Assert.Contains("lvs-master", page.Find("dialog").TextContent, StringComparison.Ordinal);
         Assert.Empty(Portal.Calls); // it asks first
     }

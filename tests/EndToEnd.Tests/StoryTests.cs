@@ -56,6 +56,11 @@ public sealed class StoryTests(Demonstration demonstration)
         await session.OpenAsync(Cluster + "/map");
         var page = session.Page;
         await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("192.168.2.254 is on lvs-master. Quorum 4 of 4 votes", new() { Timeout = 90_000 });
+        await Assertions.Expect(page.Locator("#seconds")).ToBeInViewportAsync(new() { Ratio = 1 });
+        await page.Locator(".path").GetByLabel("Actions for 192.168.2.254").ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Move to lvs-backup…" }).ClickAsync();
+        await page.Locator("dialog[open]").GetByRole(AriaRole.Button, new() { Name = "Cancel" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Heartbeats", Exact = true }).ClickAsync();
         await Assertions.Expect(page.Locator("svg.map")).ToContainTextAsync("coordinator lvs-master");
         foreach (var node in new[] { "lvs-master", "lvs-backup", "web1", "web2" })
             await Assertions.Expect(page.GetByRole(AriaRole.Rowheader, new() { Name = node, Exact = true }).First).ToBeVisibleAsync();
@@ -123,15 +128,14 @@ public sealed class StoryTests(Demonstration demonstration)
     {
         await session.OpenAsync(Cluster + "/failover");
         var page = session.Page;
-        await page.GetByLabel("Demo node").SelectOptionAsync(Lab.Master);
-        await page.GetByRole(AriaRole.Button, new() { Name = "Power off…" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Power off lvs-master…" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Cut the power of lvs-master" }).ClickAsync();
         var phases = page.GetByRole(AriaRole.Table, new() { Name = "Phases of the failover" });
         foreach (var phase in new[] { "detect", "take over", "announce", "first reply" })
             await Assertions.Expect(phases.GetByRole(AriaRole.Rowheader, new() { Name = phase })).ToBeVisibleAsync();
         await Assertions.Expect(page.Locator(".last"))
             .ToContainTextAsync(new Regex(@"Downtime: [\d.]+ m?s", RegexOptions.None, TimeSpan.FromSeconds(1)));
-        await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("Quorum 3 of 4 votes");
+        await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("Failed over to lvs-backup");
         await session.PictureAsync("failover");
         await demonstration.ServedByAsync(Lab.Backup);
     }
@@ -139,7 +143,7 @@ public sealed class StoryTests(Demonstration demonstration)
     private async Task FailBackAsync(BrowserSession session)
     {
         var page = session.Page;
-        await page.GetByRole(AriaRole.Button, new() { Name = "Power on…" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Power on lvs-master…" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Start lvs-master" }).ClickAsync();
         await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("192.168.2.254 is on lvs-master. Quorum 4 of 4 votes", new() { Timeout = 60_000 });
         await session.PictureAsync("failback");

@@ -46,12 +46,11 @@ public sealed class ReadmeTests(ITestOutputHelper output)
         await visit.PictureAsync("before");
 
         Run(Readme("./portal demo kill"));
-        await ServedByAsync(visit, "lvs-backup", "lvs-master. Quorum 3 of 4 votes, 3 are needed. Clients are served");
+        await ServedByAsync(visit, "lvs-backup", "Failed over to lvs-backup lvs-master is lost. Clients are served");
         await visit.SeesAsync("main", "192.168.2.254 moved from lvs-master to lvs-backup");
         await visit.PictureAsync("after");
 
-        await visit.Page.GetByLabel("Demo node").SelectOptionAsync("lvs-backup"); // as on a page opened after the failover
-        await visit.PressAsync("Power on…");
+        await visit.PressAsync("Power on lvs-master…");
         await visit.PressAsync("Start lvs-master");
         await ServedByAsync(visit, "lvs-master", Healthy);
     }

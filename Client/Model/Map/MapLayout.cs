@@ -1,4 +1,3 @@
-using ClusterPortal.Client.Model.Services;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -6,8 +5,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Client.Model.Map;
 
 /// <summary>
-/// Places the map: each partition a field of its own, the strongest first; nodes without a recent word beside them;
-/// services with their real servers below. The same snapshot gives the same picture.
+/// Places the map: each partition a field of its own, the strongest first; nodes without a recent word beside them.
+/// The same snapshot gives the same picture.
 /// </summary>
 public static class MapLayout
 {
@@ -53,15 +52,10 @@ public static class MapLayout
             rowBottom = y + height;
         }
 
-        var (services, restOfServices) = ServiceStrip.Of(ServiceRows.Of(status, now), Math.Max(width, MaxWidth), rowBottom + 32);
-        List<Box> strip = [.. services.SelectMany(s => s.Servers.Select(r => r.Box).Append(s.Box).Append(s.Rest?.Box ?? s.Box))];
-        if (restOfServices is { } others)
-            strip.Add(others.Box);
-        var full = strip.Select(b => b.Right).Append(width).Append(MinWidth).Append(MapUpstreams.Width(view)).Max();
+        var full = Math.Max(Math.Max(width, MinWidth), MapUpstreams.Width(view));
         nodes = nodes.ConvertAll(n => n with { Box = Moved(n.Box, (full - width) / 2) });
         hulls = hulls.ConvertAll(h => h with { Box = Moved(h.Box, (full - width) / 2) });
-        return new MapModel(full, strip.Select(b => b.Bottom).Append(rowBottom).Max() + 2, hulls, MapLinks.Of(status, nodes, now),
-            nodes, services, restOfServices)
+        return new MapModel(full, rowBottom + 2, hulls, MapLinks.Of(status, nodes, now), nodes)
         {
             Upstreams = MapUpstreams.Of(view, nodes, full),
         };

@@ -1,15 +1,12 @@
 namespace ClusterPortal.Client.Model.Map;
 
 /// <summary>The cluster map, in units of the picture: everything is placed, nothing is left to the drawing.</summary>
-/// <param name="RestOfServices">Services that are not drawn one by one; null: all are.</param>
 public sealed record MapModel(
     double Width,
     double Height,
     IReadOnlyList<MapHull> Hulls,
     IReadOnlyList<MapLink> Links,
-    IReadOnlyList<MapNode> Nodes,
-    IReadOnlyList<MapService> Services,
-    MapRest? RestOfServices)
+    IReadOnlyList<MapNode> Nodes)
 {
     public IReadOnlyList<MapUpstream> Upstreams { get; init; } = [];
 }
@@ -56,19 +53,3 @@ public sealed record MapNode(Box Box, string Name, string Grade, string State, b
 /// <param name="Label">Round trips as both ends measured them, empty where none was; null: no label stands at the line.</param>
 /// <param name="LabelX">The middle of the label's foot.</param>
 public sealed record MapLink(string From, string To, string Path, string Grade, string State, string Shape, string? Label, double LabelX, double LabelY);
-
-/// <param name="Rest">Servers that are not drawn one by one; null: all are.</param>
-public sealed record MapService(Box Box, string Name, string Local, string Scheduler, IReadOnlyList<MapServer> Servers, MapRest? Rest)
-{
-    public MapRate? Rate { get; init; }
-}
-
-public sealed record MapRest(Box Box, int Count);
-
-public sealed record MapServer(Box Box, string Remote, string Grade, string State, int Weight)
-{
-    public MapRate? Rate { get; init; }
-}
-
-/// <summary>New connections and incoming bytes a second, from a current report.</summary>
-public sealed record MapRate(ulong Connections, ulong Bytes);

@@ -34,7 +34,7 @@ internal static class VerdictRules
 
     public static Verdict Of(ClusterView view)
     {
-        var worst = view.Problems.Where(p => p.Severity > ProblemSeverity.Info).MinBy(p => (-(int)p.Severity, Rank(view, p)));
+        var worst = Worst(view);
         var (word, details) = worst is null ? Healthy(view) : Word(view, worst);
         var data = details.ToDictionary(d => d.Name, d => d.Value, StringComparer.Ordinal);
         if (view.Reports.Count > 0 && QuorumChange.Pending(view, view.Status.Topology) is { } change)
@@ -61,6 +61,16 @@ internal static class VerdictRules
         return new(grade, word, data);
     }
 
+    public static ClusterProblem? Worst(ClusterView view) =>
+        view.Problems.Where(p => p.Severity > ProblemSeverity.Info).MinBy(p => (-(int)p.Severity, Rank(view, p)));
+
+    public static Dictionary<string, string> Evidence(ClusterView view)
+    {
+        var data = new Dictionary<string, string>(StringComparer.Ordinal);
+        AddEvidence(view, data);
+        return data;
+    }
+
     /// <summary>The absence of a known fault does not show that clients are served. Only an observer's answer does.</summary>
     private static void AddEvidence(ClusterView view, Dictionary<string, string> data)
     {
@@ -84,7 +94,7 @@ internal static class VerdictRules
     }
 
     /// <summary>Its answer may be too old to say what clients get now.</summary>
-    private static bool IsRare(ClientCheck one) =>
+    public static bool IsRare(ClientCheck one) =>
         one.Check.Type is CheckType.Negotiate or CheckType.Command && one.Interval.TotalMilliseconds > DefaultClientChecks.IntervalMs;
 
     private static bool IsAnycast(AddressReport vip) => vip is { Anycast: true, Set: true };

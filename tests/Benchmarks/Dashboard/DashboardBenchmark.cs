@@ -86,11 +86,11 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
         }
     }
 
-    /// <summary>From an agent's telling of an event to the frame in which a browser shows it, while others look at the same cluster.</summary>
+    /// <summary>From an agent's report of a fault to the frame in which the Status page shows it, with others on that page.</summary>
     private async Task MeasureSightAsync(Browser browser, string cookie, CancellationToken cancellationToken)
     {
         await Console.Out.WriteLineAsync("\n| open dashboards | event to screen, p50 / p99 / worst | processor of the portal, idle | resident |\n|---|---|---|---|");
-        var page = await browser.OpenAsync($"clusters/{Followed}/events");
+        var page = await browser.OpenAsync($"clusters/{Followed}");
         foreach (var count in dashboards)
         {
             while (_pages.Count < count - 1)
@@ -102,11 +102,11 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
             var took = new List<double>();
             for (var i = 0; i < Sights; i++)
             {
-                var link = $"link-{count}-{i}.";
-                await Browser.WatchAsync(page, link);
+                var fault = $"fault-{count}-{i}.";
+                await Browser.WatchAsync(page, fault);
                 await Task.Delay(TimeSpan.FromMilliseconds(200 + (37 * i % 300)), cancellationToken); // at any moment between two reports
                 var told = (DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalMilliseconds;
-                await _nodes[1].TellAsync([link], cancellationToken);
+                await _nodes[1].FailAsync(fault);
                 took.Add(await Browser.SeenAsync(page).WaitAsync(TimeSpan.FromMinutes(1), cancellationToken) - told);
             }
 

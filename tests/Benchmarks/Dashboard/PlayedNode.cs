@@ -14,16 +14,19 @@ internal sealed class PlayedNode : IAsyncDisposable
 {
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly CancellationTokenSource _stop = new();
+    private readonly ClusterTopology _topology;
     private readonly string _node;
     private HubConnection? _hub;
     private Task _reporting = Task.CompletedTask;
     private long _events;
+    private int _reports;
+    private volatile PreflightFinding[] _faults = [];
 
-    private PlayedNode(string node) => _node = node;
+    private PlayedNode(ClusterTopology topology, string node) => (_topology, _node) = (topology, node);
 
     public static async Task<PlayedNode> StartAsync(Uri portal, HttpClient admin, ClusterTopology topology, string node, CancellationToken cancellationToken)
     {
-        var played = new PlayedNode(node);
+        var played = new PlayedNode(topology, node);
         using var token = await admin.PostAsJsonAsync("enrollment-tokens", new { cluster = topology.Name, node }, cancellationToken);
         var secret = (await token.Content.ReadFromJsonAsync<CreatedEnrollmentToken>(cancellationToken))!.Secret;
         using var answer = await admin.PostAsJsonAsync("enroll", new EnrollRequest(secret, node, Convert.ToBase64String(played._key.ExportSubjectPublicKeyInfo())), cancellationToken);
@@ -32,7 +35,7 @@ internal sealed class PlayedNode : IAsyncDisposable
         var signIn = new PortalSignIn(address, (await answer.Content.ReadFromJsonAsync<EnrollResponse>(cancellationToken))!.AgentId, played._key);
         played._hub = PortalConnection.Create(address, signIn.TokenAsync, NullLoggerFactory.Instance);
         await played._hub.StartAsync(cancellationToken);
-        played._reporting = played.ReportAsync(topology);
+        played._reporting = played.KeepReportingAsync();
         return played;
     }
 
@@ -53,6 +56,13 @@ internal sealed class PlayedNode : IAsyncDisposable
         return _hub!.InvokeAsync<long>(nameof(IAgentHub.Events), events, cancellationToken);
     }
 
+    /// <summary>Reports a fault of its host at once, as an agent does with any change of state.</summary>
+    public Task FailAsync(string detail)
+    {
+        _faults = [new(PreflightCheck.Time, "bad", detail)];
+        return ReportAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -63,13 +73,17 @@ internal sealed class PlayedNode : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task ReportAsync(ClusterTopology topology)
+    private async Task KeepReportingAsync()
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
-        for (var i = 1; await timer.WaitForNextTickAsync(_stop.Token); i++)
-        {
-            var report = Pictures.Report(topology, _node, topology.Nodes[0].Name, revision: 1, sequence: i) with { At = DateTimeOffset.UtcNow };
-            await _hub!.InvokeAsync(nameof(IAgentHub.Report), report, _stop.Token);
-        }
+        while (await timer.WaitForNextTickAsync(_stop.Token))
+            await ReportAsync();
+    }
+
+    private Task ReportAsync()
+    {
+        var report =
+            Pictures.Report(_topology, _node, _topology.Nodes[0].Name, revision: 1, sequence: Interlocked.Increment(ref _reports));
+        return _hub!.InvokeAsync(nameof(IAgentHub.Report), report with { At = DateTimeOffset.UtcNow, Preflight = _faults }, _stop.Token);
     }
 }

@@ -93,6 +93,8 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
 
     private async Task PressAsync(string where, string button, Reality expected, bool asks = true)
     {
+        if (where.StartsWith('#'))
+            await Page.Locator(where + " .more").First.ClickAsync();
         await Page.Locator(where).GetByRole(AriaRole.Button, new() { Name = button }).First.ClickAsync();
         if (asks)
         {

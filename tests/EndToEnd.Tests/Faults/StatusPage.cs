@@ -14,7 +14,8 @@ internal sealed record StatusPage(
           const names = rows => rows.map(row => row.querySelector('th').textContent.trim().split(' ').at(-1)).sort().join(' ');
           return [
             document.querySelector('.verdict')?.classList[1] ?? '', text('.verdict'), text('section:has(> #problems) li'),
-            text('.group .row .state, .group .owner'), names(all('#nodes tbody tr:has(.vip)')), text('.map .node:has(.badge) .strong'),
+            text('.group .row .state, .group .owner'), names(all('#nodes tbody tr:has(.vip)')),
+            text('.map .node:has(.badge) .strong, .path .column:nth-of-type(3) .active strong'),
             names(all('#nodes tbody tr:has(.state.bad)')), names(all('#services tbody tr:has(.state.good)')),
             names(all('#services tbody tr').filter(row => parseInt(row.querySelector('[data-name=CPS]')?.textContent) > 0)),
           ];

@@ -17,6 +17,9 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("map-split", "/clusters/split/map"),
         new("map-new", "/clusters/fresh/map", page => page.Locator(".enrol button").First.ClickAsync()),
         new("map-large", "/clusters/large/map"),
+        new("map-pair", "/clusters/pair/map"),
+        new("map-database", "/clusters/database/map"),
+        new("map-wide", "/clusters/wide/map"),
         new("map-many", "/clusters/shops/map"),
         new("map-anycast", "/clusters/anycast/map"),
         new("map-blind", "/clusters/blind/map"),
@@ -52,8 +55,8 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("standby", "/clusters/split/nodes/lvs-master", page => page.Locator("main header .actions button").First.ClickAsync()),
         new("add-server", Pair + "services/http", page => OpenDialogAsync(page, plan: true)),
         new("add-resource", Pair + "groups", page => OpenDialogAsync(page, plan: false)),
-        new("edit-node", Pair + "map", page => PressAsync(page, "#nodes td button:nth-last-child(2)", ".part")),
-        new("stop-group", Pair + "map", page => PressAsync(page, ".group header button:nth-last-child(3)", ".cli")),
+        new("edit-node", Pair + "map", page => PressAsync(page, "#nodes", 2, ".part")),
+        new("stop-group", Pair + "map", page => PressAsync(page, ".path", 3, ".cli")),
         new("new", "/new"),
         new("troubleshooting", "/help/troubleshooting/duplicate-address"),
         new("import", "/import"),
@@ -82,9 +85,10 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         await Assertions.Expect(page.GetByRole(AriaRole.Searchbox)).ToBeFocusedAsync();
     }
 
-    private static async Task PressAsync(IPage page, string button, string awaited)
+    private static async Task PressAsync(IPage page, string panel, int fromLast, string awaited)
     {
-        await page.Locator(button).First.ClickAsync();
+        await page.Locator(panel + " .more").First.ClickAsync();
+        await page.Locator($":popover-open button:nth-last-child({fromLast})").ClickAsync();
         await page.Locator("dialog[open] " + awaited).First.WaitForAsync();
     }
 

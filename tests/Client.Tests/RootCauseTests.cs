@@ -1,9 +1,9 @@
-using ClusterPortal.Client.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Tests;
 
-public sealed class ProblemRowsTests
+public sealed class RootCauseTests
 {
     [Fact]
     public void An_effect_stands_below_its_own_cause()
@@ -11,16 +11,18 @@ public sealed class ProblemRowsTests
         ClusterProblem[] problems =
             [Problem("a"), Problem("b"), Problem("of-a", "a"), Problem("of-b", "b"), Problem("of-both", "of-a", "b")];
 
-        Assert.Equal(["a", "of-a", "b", "of-b", "of-both"], ProblemRows.Of(problems).Select(problem => problem.Key));
+        Assert.Equal(["a: of-a of-both", "b: of-b"],
+            RootCause.Of(problems).Select(root => $"{root.Problem.Key}: {string.Join(' ', root.Consequences.Select(one => one.Key))}"));
     }
 
     [Fact]
-    public void An_outage_comes_first_and_is_not_indented()
+    public void A_cause_is_as_severe_as_its_outage()
     {
         var outage = Problem("group-down", "of-a") with { Severity = ProblemSeverity.Critical, SubjectKind = SubjectKind.Group };
 
-        Assert.Equal([("group-down", false), ("a", false), ("of-a", true)],
-            ProblemRows.Of([Problem("a"), Problem("of-a", "a"), outage]).Select(problem => (problem.Key, ProblemRows.IsIndented(problem))));
+        var root = RootCause.Of([Problem("b"), Problem("a"), Problem("of-a", "a"), outage])[0];
+
+        Assert.Equal(("a", ProblemSeverity.Critical, "group-down"), (root.Problem.Key, root.Severity, root.Consequences[0].Key));
     }
 
     private static ClusterProblem Problem(string code, params string[] causes) => new()

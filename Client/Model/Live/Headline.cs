@@ -1,0 +1,65 @@
+using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using Microsoft.Extensions.Localization;
+
+namespace ClusterPortal.Client.Model.Live;
+
+/// <summary>The top of a cluster's pages: a move under way, or else the result of a failover, or else the verdict.</summary>
+/// <param name="Cause">What to repair first; null: nothing, or the cluster is still moving.</param>
+/// <param name="Move">The finished move that is worth a sentence; null: none.</param>
+public sealed record Headline(string Grade, string Title, string Text, RootCause? Cause, FailoverStory? Move)
+{
+    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(10);
+
+    public static Headline Of(ClusterView view, DateTimeOffset now, IStringLocalizer words)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        if (view.LeadingMove is { } move)
+            return Moving(view, move, words);
+        var (verdict, cause) = (view.Verdict, view.LeadingCause);
+        var last = view.Status.Failovers is [{ Cause: not OrderCause.FirstStart } newest, ..] ? newest : null;
+        if (last is not null && IsResult(view, last, cause))
+        {
+            var why = words.Say("Headline_" + cause!.Problem.Code, ("node", last.From));
+            return new(verdict.Grade, words.Say("Headline_FailedOver", ("node", last.To)), $"{why} {Clients(view, words)}", cause, last);
+        }
+
+        var fact = verdict.Data.Where(one => one.Key != "clients").ToDictionary(StringComparer.Ordinal);
+        return new(verdict.Grade, words.Title(verdict),
+            $"{words.Sentence(verdict with { Data = fact })} {Clients(view, words)}".TrimEnd(), cause,
+            last is { Finished: false } || now - last?.StartedAt < Recent ? last : null);
+    }
+
+    private static Headline Moving(ClusterView view, MoveView move, IStringLocalizer words)
+    {
+        var what = view.Moves.Count > 1 ? words.Say("Headline_Groups", ("n", view.Moves.Count))
+            : view.Group(move.Group)!.Addresses.FirstOrDefault() ?? move.Group;
+        var text = words.Say(move.To is null || view.Moves.Count > 1 ? "Headline_Leaves" : "Headline_Goes",
+            ("cause", words.Word("Cause", move.Cause)), ("what", what), ("node", move.To));
+        return new(move.IsFailover
+            ? "bad" : "busy", words.Say(move.IsFailover ? "Headline_FailingOver" : "Headline_Moving", ("node", move.From)),
+            $"{text} {words.Say(view.Levels.Now(move.Group) == ServiceLevel.Down ? "Headline_NoAnswer" : "Headline_MayWait")}", null,
+                null);
+    }
+
+    /// <summary>The group has left a node that is still missing, and nothing worse has happened.</summary>
+    private static bool IsResult(ClusterView view, FailoverStory last, RootCause? cause) =>
+        MoveView.IsFault(last.Cause) && last.To is not null && last.To != last.From && view.OwnerOf(last.Group) == last.To
+        && cause is { Problem: { Code: ProblemCode.NodeLost or ProblemCode.NodePartitioned } lost } && lost.Subject == last.From
+        && !view.Problems.Any(IsGrave) && !view.Verdict.Data.ContainsKey("previousRule") && !view.Verdict.Data.ContainsKey("ipvs");
+
+    private static bool IsGrave(ClusterProblem problem) =>
+        problem is { Severity: ProblemSeverity.Critical, Code: not ProblemCode.NodePartitioned } or { Code: ProblemCode.PartlyServed };
+
+    /// <summary>Empty where the verdict itself says what clients get, or nobody can know.</summary>
+    private static string Clients(ClusterView view, IStringLocalizer words)
+    {
+        if (view.Verdict is { Grade: "unknown" } or { Word: ProblemCode.Observing } || view.Verdict.Data.ContainsKey("ipvs")
+            || (view.Problems.Any(IsGrave) && !view.Verdict.Data.ContainsKey("clients")))
+            return "";
+        return view.Gaps.Any(gap => gap.To is null) ? words.Say("Headline_ProbeWaits")
+            : view.Problems.Any(problem => problem.Code == ProblemCode.ServerLost) ? words.Say("Headline_SomeFail")
+            : words.Clients(view.Evidence);
+    }
+}

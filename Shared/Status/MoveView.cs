@@ -1,0 +1,74 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>
+/// A group on its way off a node. Each node reports in its own time, so the problems of those seconds contradict each other. People
+/// are shown the move instead.
+/// </summary>
+/// <param name="Cause">As in <see cref="FailoverStory.Cause"/>.</param>
+/// <param name="Since">By the portal's clock.</param>
+public sealed record MoveView(string Group, string From, string? To, string Cause, DateTimeOffset Since)
+{
+    /// <summary>After the deadtime, the nodes have agreed and reported within this time.</summary>
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2);
+
+    /// <summary>A move that takes this much longer than the deadtime is shown as the outage that it is.</summary>
+    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);
+
+    public bool IsFailover => IsFault(Cause);
+
+    public static bool IsFault(string cause) =>
+        cause is OrderCause.NodeLost or OrderCause.ResourceFailed or OrderCause.Condition or EventKind.LeaseLost or EventKind.QuorumLost;
+
+    internal static List<MoveView> Of(ClusterView view) => view.Reports.Count == 0 ? [] :
+    [
+        .. view.Groups.Where(group => group.IsWanted && !group.Declared.OnEveryMember)
+            .Select(group => FromEvents(view, group) ?? FromSilence(view, group)).OfType<MoveView>().Where(move => move.Proceeds(view)),
+    ];
+
+    /// <summary>A move hides neither a split-brain nor a critical problem that is older than it.</summary>
+    internal static MoveView? Leading(ClusterView view) => view.Moves.MaxBy(one => one.IsFailover) is { } move
+        && !view.Problems.Any(problem => problem.Severity == ProblemSeverity.Critical && problem.Subject != move.Group
+            && move.Since - problem.Since > Settling)
+        && !view.Problems.Any(problem =>
+            problem is { Severity: ProblemSeverity.Critical, Code: ProblemCode.AddressTwice or ProblemCode.GroupTwice })
+            ? move
+            : null;
+
+    /// <summary>Events and reports travel separately, so a move lasts until both show its end.</summary>
+    private static MoveView? FromEvents(ClusterView view, GroupView group)
+    {
+        if (view.Status.Failovers.FirstOrDefault(one => one.Group == group.Name) is not { From: { } from } story || from == story.To)
+            return null;
+        var since = view.OnPortalClock(story.To, story.StartedAt);
+        var ended = since.AddMilliseconds(story.Phases.Max(phase => (double?)phase.AtMs) ?? 0);
+        var hasArrived = group.Owners.Any(owner => owner != from);
+        var isUnderWay = story.Finished ? !hasArrived && story.To is not null && view.Status.At - ended < Settling / 2
+            : !hasArrived || story.To is null || view.Gaps.Any(gap => gap.Group == group.Name && gap.To is null);
+        return isUnderWay ? new(group.Name, from, story.To, story.Cause, since) : null;
+    }
+
+    /// <summary>The portal has lost the owner and a probe its answers, before a peer has missed two heartbeats.</summary>
+    private static MoveView? FromSilence(ClusterView view, GroupView group) =>
+        group.Owners.Count == 0 && view.Gaps.FirstOrDefault(gap => gap.Group == group.Name && gap.To is null) is { } open
+        && view.Status.Nodes.FirstOrDefault(node => node.Report?.Runs(group.Name) == true && view.IsSeenByPeers(node.Name)
+            && open.From - node.ReportedAt < Settling) is { } owner
+            ? new(group.Name, owner.Name, To: null, OrderCause.NodeLost, open.From)
+            : null;
+
+    private static bool CouldHaveQuorum(ClusterView view) => view.HasQuorum
+        || view.Status.Topology.Nodes.Where(node => view.IsReporting(node.Name) || view.IsSeenByPeers(node.Name)).Sum(node => node.Votes)
+            >= view.Quorum!.VotesNeeded;
+
+    private bool Proceeds(ClusterView view)
+    {
+        var late = view.Status.At - Since - TimeSpan.FromMilliseconds(view.Status.Topology.Timing.DeadtimeMs);
+        return Since - view.Status.At < Settling && CouldHaveQuorum(view)
+            && (late < Settling || (late < Longest && !view.Problems.Any(Blocks)));
+    }
+
+    private bool Blocks(ClusterProblem problem) => problem.Code is ProblemCode.NoQuorum or ProblemCode.NoCoordinator
+        || (problem.Subject == Group
+            && (problem.Code == ProblemCode.GroupBlocked || problem.Data.GetValueOrDefault("waiting") == WaitReasons.NoCandidate));
+}

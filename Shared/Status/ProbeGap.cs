@@ -1,0 +1,32 @@
+using System.Globalization;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>A time in which a probe got no answer from a VIP of a group. A probe says so seconds before any test has failed.</summary>
+/// <param name="Id">Of the event that shows it.</param>
+/// <param name="To">Null: the probe still waits.</param>
+public sealed record ProbeGap(long Id, string Group, DateTimeOffset From, DateTimeOffset? To)
+{
+    /// <summary>By then the tests show the outage. A probe that was stopped never ends its gap.</summary>
+    private static readonly TimeSpan LongestOpen = TimeSpan.FromSeconds(10);
+
+    internal static IEnumerable<ProbeGap> Of(ClusterView view)
+    {
+        var newer = new HashSet<(string, Uri)>();
+        foreach (var e in view.Status.RecentEvents.Where(e => e.Kind is EventKind.ClientGapStarted or EventKind.ClientGapEnded))
+        {
+            if (!Uri.TryCreate(e.Data.GetValueOrDefault("target"), UriKind.Absolute, out var target)
+                || view.Groups.FirstOrDefault(one => one.Addresses.Contains(target.IdnHost, StringComparer.Ordinal)) is not { } group)
+                continue;
+            var (at, isNewest) = (view.OnPortalClock(e.Node, e.At), newer.Add((e.Node, target)));
+            var age = (view.Status.At - at).Duration();
+            if (e.Kind == EventKind.ClientGapStarted && isNewest && age < LongestOpen)
+                yield return new(e.Id, group.Name, at, To: null);
+            else if (age < RecentService.Length
+                && double.TryParse(e.Data.GetValueOrDefault("gapMs"), CultureInfo.InvariantCulture, out var ms)
+                && ms > 0)
+                yield return new(e.Id, group.Name, at.AddMilliseconds(-Math.Min(ms, RecentService.Length.TotalMilliseconds)), at);
+        }
+    }
+}

@@ -1,0 +1,28 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>A problem that follows from no other, with those that follow from it.</summary>
+/// <param name="Consequences">Outages first. One with several causes stands under the first.</param>
+public sealed record RootCause(ClusterProblem Problem, IReadOnlyList<ClusterProblem> Consequences)
+{
+    /// <value>Of the worst among them.</value>
+    public ProblemSeverity Severity => Consequences.Append(Problem).Max(one => one.Severity);
+
+    /// <value>Whose remedy is the next step: an operation that ends an outage, or else the repair of the cause.</value>
+    public ClusterProblem Next =>
+        Consequences.FirstOrDefault(one => ClientOutcome.IsOutage(one) && one.Remedy.Action is not null) ?? Problem;
+
+    /// <summary>The most severe first.</summary>
+    /// <param name="problems">Causes before their effects.</param>
+    public static IReadOnlyList<RootCause> Of(IReadOnlyList<ClusterProblem> problems)
+    {
+        ArgumentNullException.ThrowIfNull(problems);
+        var roots = new Dictionary<string, int>(StringComparer.Ordinal);
+        foreach (var (i, problem) in problems.Index())
+            roots[problem.Key] = problem.Causes.Select(cause => roots.GetValueOrDefault(cause, i)).Append(i).Min();
+        return [.. problems.GroupBy(problem => roots[problem.Key])
+            .Select(tree => new RootCause(tree.First(), [.. tree.Skip(1).OrderByDescending(ClientOutcome.IsOutage)]))
+            .OrderByDescending(root => root.Severity)];
+    }
+}

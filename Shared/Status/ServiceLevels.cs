@@ -1,0 +1,49 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status.Diagnosis;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>The level of each group: that of its worst VIP or virtual service.</summary>
+public sealed class ServiceLevels
+{
+    private readonly ClusterView _view;
+    private readonly ILookup<string, ClientOutcome> _outcomes;
+    private readonly ILookup<(string, string?), ServedEvidence?> _evidence;
+
+    internal ServiceLevels(ClusterView view)
+    {
+        _view = view;
+        _outcomes = view.Clients.ToLookup(one => one.Seen.Group, StringComparer.Ordinal);
+        _evidence = view.Served.All.ToLookup(one => (one.Group, one.Service), one => one.Evidence);
+    }
+
+    /// <summary>An answer from before a probe's gap or a failover says nothing about this moment.</summary>
+    public ServiceLevel Now(string group) =>
+        _view.Gaps.Any(gap => gap.Group == group && gap.To is null) ? ServiceLevel.Down
+        : _view.Moves.Any(move => move.Group == group && move.IsFailover) ? ServiceLevel.EstimatedDown
+        : Tested(group);
+
+    internal ServiceLevel Tested(string group)
+    {
+        var level = _outcomes[group].Select(Of).DefaultIfEmpty(ServiceLevel.Unmeasured).Min();
+        return level == ServiceLevel.Served && (_view.Reports.Any(Balancing.IsSimulated)
+            || ClientCheck.Of(_view.Status.Topology, _view.Group(group)!.Enabled).Any(VerdictRules.IsRare))
+                ? ServiceLevel.Reachable : level;
+    }
+
+    internal DateTimeOffset? FailsSince(string group) =>
+        _outcomes[group].Where(one => one.Seen.State == ServedState.NotServed).Min(one => one.Seen.Since);
+
+    private ServiceLevel Of(ClientOutcome outcome) => outcome switch
+    {
+        { Seen.State: ServedState.NotServed } => ServiceLevel.Down,
+        { Outage: not null } => ServiceLevel.EstimatedDown,
+        { Seen: { FailsFor.Count: > 0 } or { LossyFor.Count: > 0 } } => ServiceLevel.Partial,
+        { State: ServedState.Unverified } => ServiceLevel.Unmeasured,
+
+        // A group's check goes to only one of its VIPs.
+        _ => _evidence[(outcome.Seen.Group, outcome.Seen.Service)].Max() >= ServedEvidence.HealthPath ? ServiceLevel.Served
+            : ServiceLevel.Reachable,
+    };
+}

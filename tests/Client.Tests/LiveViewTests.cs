@@ -1,0 +1,160 @@
+using Bunit;
+using ClusterPortal.Client.Model.Live;
+using ClusterPortal.Client.Tests.Fakes;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Client.Tests;
+
+/// <summary>The first screen of the Status page.</summary>
+public sealed class LiveViewTests : Circuit
+{
+    private static readonly string[] All = ["lvs-master", "lvs-backup", "web1", "web2"];
+
+    /// <summary>Each survivor still has the old view, has lost quorum for a moment, or has the new view.</summary>
+    [Fact]
+    public void A_failover_has_one_headline_in_whatever_order_the_nodes_report()
+    {
+        foreach (var mix in Enumerable.Range(0, 27))
+        {
+            int[] steps = [mix % 3, mix / 3 % 3, mix / 9];
+            var nodes = All[1..].Select((name, i) => Samples.Node(name, steps[i] switch { 0 => All, 1 => [name], _ => All[1..] }, null));
+            var status = Moving(Samples.Healthy() with { Nodes = [Samples.Silent("lvs-master"), .. nodes] }, 1);
+            Portal.Status =
+                Served(With(status, report => report with { Peers = [.. report.Peers.Select(p => p with { LastHeardMs = 900 })] }));
+
+            using var page = Visit();
+
+            Assert.Equal("Failing over from lvs-master", page.Find(".verdict strong").TextContent);
+            Assert.Contains("bad", page.Find(".path .box").ClassList);
+            Assert.Empty(page.FindAll("#clients .state.good"));
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3_600)]
+    [InlineData(-3_600)]
+    public void A_failover_without_quorum_becomes_an_outage_whatever_the_clocks_show(int ahead)
+    {
+        var alone = Samples.Healthy() with { Nodes = [.. All.Select(n => n != All[0] ? Samples.Node(n, [n], null) : Samples.Silent(n))] };
+        alone = With(alone, report => report with { At = report.At.AddSeconds(ahead) });
+
+        Assert.Single(ClusterView.Of(Moving(alone, 1 - ahead)).Moves);
+        Assert.Empty(ClusterView.Of(Moving(alone, 10 - ahead)).Moves);
+    }
+
+    [Fact]
+    public void A_failover_does_not_hide_a_split_brain()
+    {
+        Portal.Status = Moving(Samples.Healthy() with { Nodes = [.. All.Select(name => Samples.Node(name, [name], name))] }, 1);
+
+        Assert.StartsWith("Split-brain", Visit().Find(".verdict strong").TextContent, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(312.0, "Downtime: 312.0 ms, measured.")]
+    [InlineData(null, "Downtime: 2.1 s, estimated.")]
+    public void The_result_has_the_cause_the_downtime_and_the_next_step(double? gap, string downtime)
+    {
+        Portal.Status =
+            Served(Samples.FailedOver()) with { Failovers = [Samples.Story() with { ClientGapMs = gap, DowntimeMs = gap ?? 2_100 }] };
+
+        var page = Visit();
+
+        Assert.StartsWith("Failed over to lvs-backup lvs-master is lost.", page.Find(".verdict p").TextContent, StringComparison.Ordinal);
+        Assert.Contains(downtime, page.Find(".last").TextContent, StringComparison.Ordinal);
+        Assert.Contains("lvs-master", page.Find(".next").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_colours_and_lines_change_when_a_node_dies()
+    {
+        var (before, after) = (PathLayout.Of(Samples.Healthy(), Samples.Now), PathLayout.Of(Samples.FailedOver(), Samples.Now));
+
+        Assert.Equal(Keys(before), Keys(after));
+        Assert.Equal(["bad", "good"], after.Columns[2].Boxes.Take(2).Select(box => box.Grade));
+        Assert.Equal(Carrying(before) + 1, Carrying(after));
+
+        static IEnumerable<string> Keys(PathModel model) => model.Columns.SelectMany(column => column.Boxes).Select(box => box.Key);
+        static double Carrying(PathModel model) => model.Columns[2].Lines.Single(line => line.Flow == Flow.Carries).To;
+    }
+
+    [Fact]
+    public void A_large_cluster_shows_its_faults_and_counts_the_rest()
+    {
+        Portal.Status = SamplesShapes.Wide();
+
+        var columns =
+            Visit().FindAll(".path .column").Select(column => column.QuerySelectorAll(".box strong").Select(one => one.TextContent));
+
+        Assert.Equal(["All 50", "n7, 15 others", "10.1.0.42:80, 199 others"], columns.Skip(1).Select(names => string.Join(", ", names)));
+    }
+
+    [Fact]
+    public void A_database_has_a_box_for_each_copy_and_traffic_reaches_only_the_primary()
+    {
+        var copies = PathLayout.Of(SamplesShapes.Database(), Samples.Now).Columns[^1];
+
+        Assert.Equal(["Copies_Primary", "Copies_Replicating", "Copies_Behind"], copies.Boxes.Select(box => box.State.Key));
+        Assert.Equal(new(0.5, 0.5, Flow.Carries), Assert.Single(copies.Lines, line => line.Flow != Flow.Idle));
+    }
+
+    [Fact]
+    public void A_partition_opens_the_heartbeats_until_the_user_chooses()
+    {
+        Portal.Status = Samples.Split();
+        var page = Visit();
+        Assert.Equal(2, page.FindAll(".map .hull").Count);
+
+        page.Find("#now [aria-pressed=false]").Click();
+
+        Assert.NotEmpty(page.FindAll(".path .box"));
+    }
+
+    [Fact]
+    public void Seconds_before_the_first_report_and_after_the_last_are_unmeasured()
+    {
+        var status = Recorded(Served(Samples.Healthy()), 30);
+
+        var runs = SecondsLane.Of(status, Samples.Now.AddSeconds(20))[0].Runs;
+
+        Assert.Equal([(0, 69, ServiceLevel.Unmeasured), (69, 31, ServiceLevel.Reachable), (100, 20, ServiceLevel.Unmeasured)], runs);
+    }
+
+    [Fact]
+    public void A_failover_that_no_test_saw_is_drawn_as_an_estimate()
+    {
+        var story = Samples.Story() with { ClientGapMs = null, DowntimeMs = 2_000, Phases = [] };
+
+        var lane = SecondsLane.Of(Recorded(Served(Samples.FailedOver()) with { Failovers = [story] }, 200), Samples.Now)[0];
+
+        Assert.Equal((78, 2, ServiceLevel.EstimatedDown), Assert.Single(lane.Runs, run => run.Level != ServiceLevel.Reachable));
+    }
+
+    [Fact]
+    public void A_gap_stays_when_its_event_has_left_the_snapshot()
+    {
+        var ended = Samples.Event(900, "probe", EventKind.ClientGapEnded, EventSeverity.Info, ("target", $"http://{Samples.Vip}/"),
+            ("gapMs", "3000"));
+        var status = Recorded(Served(Samples.Healthy()) with { RecentEvents = [ended] }, 200);
+
+        var lane = SecondsLane.Of(ClusterView.Judged(status with { RecentEvents = [] }, null), Samples.Now)[0];
+
+        Assert.Contains((76, 3, ServiceLevel.Down), lane.Runs);
+    }
+
+    private static ClusterStatus Recorded(ClusterStatus status, int seconds) => ClusterView.Judged(
+        status with { Recent = RecentService.None.With(ClusterView.Of(status with { At = Samples.Now.AddSeconds(-seconds) })) }, null);
+
+    private static ClusterStatus Moving(ClusterStatus status, int seconds) => status with
+    {
+        Failovers = [Samples.Story() with { Finished = false, To = null, Phases = [], StartedAt = Samples.Now.AddSeconds(-seconds) }],
+    };
+
+    private static ClusterStatus Served(ClusterStatus status) => SamplesServed.Observed(
+        With(status, report => report with { Warnings = [], Checks = [], Table = report.Table with { Forwarded = true } }));
+
+    private static ClusterStatus With(ClusterStatus status, Func<NodeReport, NodeReport> change) =>
+        status with { Nodes = [.. status.Nodes.Select(node => node with { Report = change(node.Report!) })] };
+}
