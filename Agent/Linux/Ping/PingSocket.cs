@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Linux.Interop;
+using ClusterPortal.Agent.Linux.Reach;
 
 namespace ClusterPortal.Agent.Linux.Ping;
 
@@ -39,13 +40,12 @@ public sealed class PingSocket : IDisposable
     /// <exception cref="KernelException">For example ENETUNREACH.</exception>
     public unsafe void Send(IPAddress address, ushort id, ushort sequence, bool confirm = false)
     {
-        const int confirmNeighbour = 0x800; // MSG_CONFIRM, which Socket does not pass on
         var message = stackalloc byte[EchoMessage.Length];
         EchoMessage.WriteRequest(new(message, EchoMessage.Length), _ipv6, id, sequence);
         var to = new IPEndPoint(address, 0).Serialize();
         fixed (byte* raw = to.Buffer.Span)
         {
-            if (Libc.SendTo(Handle, message, EchoMessage.Length, confirm ? confirmNeighbour : 0, raw, (uint)to.Size) < 0
+            if (Libc.SendTo(Handle, message, EchoMessage.Length, confirm ? NeighbourEntry.ConfirmFlag : 0, raw, (uint)to.Size) < 0
                 && Errno.Last is var errno)
                 throw new KernelException($"ping {address}", errno);
         }

@@ -22,6 +22,9 @@ public sealed class LinuxVipClient : IVipClient
 
     private const string Asked = "ask who has a VIP";
 
+    /// <summary>For the reply to the kernel's own ARP request. A neighbour needs less than a millisecond.</summary>
+    private static readonly TimeSpan KernelWait = TimeSpan.FromMilliseconds(10);
+
     private readonly NetlinkClient _netlink = new(NetlinkConstants.Route);
     private readonly EventLoopWaiter _waiter = new(capacity: 4);
     private readonly Dictionary<AddressFamily, PingSocket> _pings = [];
@@ -42,24 +45,16 @@ public sealed class LinuxVipClient : IVipClient
         _open.Clear();
         _answers = new VipAnswer[questions.Count];
         _sequence++;
-        for (var i = 0; i < questions.Count; i++)
-        {
-            if (i % GroupLength == 0)
-                Receive(); // the first time, this discards what has arrived since the last call
-            try
-            {
-                Send(questions[i]);
-                _open[(questions[i].Address, questions[i].IsEcho)] = i;
-            }
-            catch (KernelException e)
-            {
-                _answers[i] = new(Answered: false, Refusal: e);
-            }
-        }
+        Receive(); // discards what has arrived since the last call
+        foreach (var (i, question) in questions.Index())
+            _open[(question.Address, question.IsEcho)] = i;
 
-        var deadline = BootClock.Ticks + wait.Ticks;
-        for (var over = false; _open.Count > 0 && !over && !_interrupted; Receive())
-            over = _waiter.Wait(deadline).HasFlag(WaitEnd.Deadline);
+        // A ping may make the kernel ask for the VIP. That reply answers the ARP test too, so the owner need not send two.
+        SendOpen(questions.Where(question => question.IsEcho));
+        if (questions.Any(question => question is { IsEcho: true, Confirms: false } && _open.ContainsKey((question.Address, false))))
+            Await(KernelWait);
+        SendOpen(questions.Where(question => !question.IsEcho));
+        Await(wait);
         _interrupted = false;
         return _answers;
     }
@@ -78,6 +73,32 @@ public sealed class LinuxVipClient : IVipClient
         _solicitations?.Dispose();
         foreach (var socket in _pings.Values)
             socket.Dispose();
+    }
+
+    private void SendOpen(IEnumerable<VipQuery> questions)
+    {
+        foreach (var (sent, question) in questions.Where(one => _open.ContainsKey((one.Address, one.IsEcho))).Index())
+        {
+            try
+            {
+                Send(question);
+            }
+            catch (KernelException e)
+            {
+                _open.Remove((question.Address, question.IsEcho), out var index);
+                _answers[index] = new(Answered: false, Refusal: e);
+            }
+
+            if ((sent + 1) % GroupLength == 0)
+                Receive();
+        }
+    }
+
+    private void Await(TimeSpan wait)
+    {
+        var deadline = BootClock.Ticks + wait.Ticks;
+        for (var over = false; _open.Count > 0 && !over && !_interrupted; Receive())
+            over = _waiter.Wait(deadline).HasFlag(WaitEnd.Deadline);
     }
 
     private void Send(VipQuery question)

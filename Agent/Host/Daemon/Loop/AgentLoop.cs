@@ -339,6 +339,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
         _reportAt = now + ReportInterval;
         var report = _node.Report(now);
         _parts.Board.Publish(report with { Addresses = _addresses.At(now, _topology) });
+        _paths.Confirm(report.Peers);
         _pathMembers.Review(runsGroups: report.Groups.Any(group => !group.State.IsIdle()), now);
         _allocatedByReports += GC.GetAllocatedBytesForCurrentThread() - before;
     }

@@ -127,6 +127,16 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
             path.Send(buffer.AsSpan(0, gate.Seal(index, copy, buffer)));
     }
 
+    /// <summary>Tells the kernel which peers hear this node. It would otherwise send ARP requests for all in the same second.</summary>
+    internal void Confirm(IReadOnlyList<PeerReport> peers)
+    {
+        foreach (var peer in peers)
+        {
+            foreach (var path in peer.Paths.Where(path => path.State == PathState.Up))
+                (_entries.Find(entry => entry.Declared.Name == path.Path)?.Path as UdpPath)?.Confirm(peer.Node);
+        }
+    }
+
     /// <summary>The path is of no use any more: it is opened anew in a second.</summary>
     public void Lost(int index, Sentence reason)
     {

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Linux.Reach;
 using ClusterPortal.Agent.Linux.Route;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -115,6 +116,12 @@ public sealed class UdpPath : IOpenPath
         {
             // Its next heartbeat is answered again.
         }
+    }
+
+    public void Confirm(string peer)
+    {
+        if (_peers.IndexOf(peer) is >= 0 and var index)
+            NeighbourEntry.Confirm(Handle, _targets[index]);
     }
 
     public int Receive(Span<byte> buffer)
