@@ -38,7 +38,8 @@ public static class Sentences
 
     public static string Sentence(this IStringLocalizer localizer, Verdict verdict)
     {
-        var key = verdict.Data.TryGetValue("reason", out var reason) ? $"Verdict_{verdict.Word}_{reason}" : "Verdict_" + verdict.Word;
+        var variant = verdict.Data.GetValueOrDefault("variant") ?? verdict.Data.GetValueOrDefault("reason");
+        var key = variant is null ? "Verdict_" + verdict.Word : $"Verdict_{verdict.Word}_{variant}";
         var sentence = verdict.Data.TryGetValue("warning", out var warning)
             ? localizer.Say(key, ("nodes", verdict.Data["nodes"]), ("warning", localizer.Warning(warning)))
             : localizer.Say(key, verdict.Data);

@@ -27,6 +27,9 @@ public sealed record ServedStatus
     /// <value>Those among <see cref="AnsweredFor"/> that miss many answers.</value>
     public IReadOnlyList<string> LossyFor { get; set; } = [];
 
+    /// <value>The fault is known from the owner's routes or connections, not from a test.</value>
+    internal bool IsOwnersWord { get; init; }
+
     /// <value>By the portal's clock: the last answer, or else the last report of a failure. Null while it is unverified.</value>
     public DateTimeOffset? At { get; init; }
 

@@ -40,7 +40,7 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     /// <value>By the node's clock: each of these VIPs has answered a test that began then or later. Null: they do not answer.</value>
     public DateTimeOffset? AnsweredAt { get; init; }
 
-    /// <value>Why the test fails or cannot run.</value>
+    /// <value>Why the test fails or cannot run, or how many requests a probe loses.</value>
     public string? Detail { get; init; }
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }

@@ -38,7 +38,7 @@ internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport O
         {
             var stalls = (Sentence)$"Many connections of clients stall, as seen by {Some(stalling)}.";
             return completing.Count == 0 ? Failing(ServedState.Unverified, stalling, stalls)
-                : Served(tested with { LossyFor = stalling, FailsFor = [] }, stalls);
+                : Served(tested with { LossyFor = stalling, FailsFor = [], IsOwnersWord = true }, stalls);
         }
 
         return tested is { State: ServedState.Unverified, FailsFor.Count: 0 } && completing.Count > 0
@@ -53,6 +53,7 @@ internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport O
             LacksOnlyPing = false,
             LossyFor = [],
             Since = null,
+            IsOwnersWord = true,
             Message = Sentence.Text(why),
         };
     }

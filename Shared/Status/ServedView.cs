@@ -79,6 +79,7 @@ public sealed class ServedView
         State = ServedState.NotServed,
         Evidence = null,
         AnsweredFor = [],
+        IsOwnersWord = false,
         Since = null,
         Message = Sentence.Text($"Only its fallback answers."),
     };

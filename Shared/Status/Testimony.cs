@@ -77,6 +77,8 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         var message = evidence switch
         {
             _ when failed.Count > 0 => (Sentence)$"It answers {passing}, but no longer {Some(Nodes(failed))}: {DetailOf(failed)}.",
+            _ when answered.Find(s => s.Result is { Lossy: true, Detail: not null }) is { } probe =>
+                (Sentence)$"It answers {probe.Node} only intermittently: {DetailOf([probe])}.",
             _ when lossy.Count > 0 => (Sentence)$"It answers {Some(lossy)} only intermittently.",
             ServedEvidence.Check => (Sentence)$"Its client check passes on {passing}.",
             ServedEvidence.HealthPath => (Sentence)$"Its health path answers {passing}.",
@@ -178,9 +180,15 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
             ObservationState.Failed when !HasLink(telling) => $"{node} receives nothing on its own link, so its test proves nothing.",
             ObservationState.Failed => $"The test has never succeeded on {node}, perhaps because of a firewall: {detail}.",
             ObservationState.Unable => $"{node} cannot test it: {detail}.",
+            _ when results.Find(IsFormerOwner) is { } former => $"{former.Node} has not tested it since it held the VIP.",
             _ => (Sentence)$"No node can test it through the network, because each has the VIP itself.",
         };
     }
+
+    /// <summary>Its result is from before a move. Only a real server keeps a VIP that it does not hold.</summary>
+    private bool IsFormerOwner(Sighting local) => !holders.Contains(local.Node, StringComparer.Ordinal)
+        && view.Status.Topology.Nodes.Any(node => node.Name == local.Node && node.Roles.Contains(NodeRole.Director)
+            && !node.Roles.Contains(NodeRole.RealServer));
 }
 
 /// <summary>One node's result of one test.</summary>

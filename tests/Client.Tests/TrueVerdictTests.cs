@@ -96,6 +96,18 @@ public sealed class TrueVerdictTests : Circuit
         Assert.Equal("bad service-dead", Of(status with { Topology = status.Topology with { VirtualServices = [marked] } }));
     }
 
+    [Fact]
+    public void A_node_that_has_yielded_is_called_the_last_resort()
+    {
+        var mark = new ConditionReport
+        { Group = "lvs", Name = "served", Kind = "served", State = ConditionState.Failing, RulesOut = true, Detail = "no answer" };
+        var status = OnBackup("preferred", new("lvs-master", "ruled-out", null, "host") { Condition = "served" })
+            .With("lvs-master", r => r with { Conditions = [mark] });
+        Assert.Equal("warn degraded condition", Of(status));
+        Assert.Contains("last resort", new TextBook<Strings>().Sentence(ClusterView.Of(status).Verdict), StringComparison.Ordinal);
+        Assert.DoesNotContain(ClusterView.Of(status).Problems, problem => problem.Code == ProblemCode.NoStandby);
+    }
+
     private static ClusterStatus OnBackup(string reason, CandidateReport master) => Edits.RunningOn("lvs-backup")
         .WithPlan([new() { Group = "lvs", Target = "lvs-backup", Candidates = [master, new("lvs-backup", "chosen", 0, reason)] }]);
 

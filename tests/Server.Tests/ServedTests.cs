@@ -65,6 +65,7 @@ public sealed class ServedTests
         [
             (Healthy, "Agents before 0.4.0"),
             (Seen(("lb1", Echo(Local))), "each has the VIP itself"),
+            (Seen(("lb1", Echo(Local)), ("lb2", Echo(Local))), "lb2 has not tested it since it held the VIP"),
             (Seen(("lb2", Lost with { Worked = false })), "never succeeded on lb2"),
             (Seen(("lb2", Lost with { Worked = false }), ("lb2", Echo(Answered) with { Test = ClientTest.Neighbour })), "never succeeded"),
             (Seen(("lb1", Echo(Local)), ("web1", Lost with { Worked = false })), "never succeeded on web1"),

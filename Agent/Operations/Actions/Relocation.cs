@@ -69,9 +69,8 @@ internal sealed class Relocation
 
         // The node has had the group and yielded it, which lasts until a cleanup.
         if (Destination is var (left, by) && view.Group(left) is { } yielded && !HasYielded(_before, left, by)
-            && HasYielded(view, left, by)
-            && CandidateOf(yielded, by) is { Verdict: "ruled-out" })
-            return Because($"{left} does not run on {by} yet", yielded, by);
+            && HasYielded(view, left, by) && CandidateOf(yielded, by) is { Verdict: "ruled-out" } excluded)
+            return $"{left} cannot move to {by} now: {Exclusions.Describe(excluded)}.";
 
         // The fault may be that of a group which has to follow. A lost session may return, so the move waits for that as for any obstacle.
         if (Destination is var (name, target) && view.Group(name) is { } moved && CandidateOf(moved, target) is { Reason: "host" }

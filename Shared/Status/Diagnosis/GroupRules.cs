@@ -57,8 +57,9 @@ internal static class GroupRules
         let hasYielded = alike.Any(f => f.Condition.Kind == ConditionReport.ServedKind)
         where !@group.FollowsLeader(alike.Key) || @group.Owners.All(nodes.Contains)
         select new Finding(ProblemCode.ConditionFailed, Warning, SubjectKind.Condition, @group.Name + "/" + alike.Key,
-            ByReason(alike.Select(f => (f.Report.Node, Said(f.Condition.Detail))), (some, detail) => detail is null
-                ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {some}."
+            ByReason(alike.Select(f => (f.Report.Node, Said(f.Condition.Detail))), (some, detail) => hasYielded
+                ? (Sentence)$"{@group.Name} was not served on {some}, which is now its last resort: {detail}"
+                : detail is null ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {some}."
                 : $"Condition {alike.Key} of {@group.Name} fails on {some}: {detail}"),
             hasYielded ? ProblemRemedies.CleanUp(@group.Name, Names(nodes))
                 : FixCondition(view, @group, alike.Select(f => (f.Report, f.Condition.Name))))
@@ -206,7 +207,8 @@ internal static class GroupRules
     private static Finding? NoStandby(GroupView group, List<Finding> faults)
     {
         if (group is not { EligibleNodes: 1, Owners.Count: > 0 }
-            || group.Unfit.ToList() is not [_, ..] unfit)
+            || group.Unfit.ToList() is not [_, ..] unfit
+            || unfit.Exists(c => c is { Reason: "host", Condition: ConditionReport.ServedKind })) // a last resort can take over
             return null;
         var nodes = unfit.ConvertAll(c => c.Node);
         return new(ProblemCode.NoStandby, Warning, SubjectKind.Group, group.Name,

@@ -65,8 +65,7 @@ internal static class ServedRules
         var observers = alike.SelectMany(one => one.FailsFor.Concat(one.LossyFor)).Distinct(StringComparer.Ordinal).ToList();
         var kind = first.Service is null ? SubjectKind.Group : SubjectKind.Service;
         var subject = first.Service ?? first.Group;
-        var isOwnersWord = alike.TrueForAll(one => one.Since is null || one.Evidence == ServedEvidence.Traffic)
-            && observers.TrueForAll(node => owners.Contains(node) && view.ReportOf(node) is not { Traffic: null, Routes: null });
+        var isOwnersWord = alike.TrueForAll(one => one.IsOwnersWord);
         var isOnlyPing = !isDown && alike.TrueForAll(one => one is { LacksOnlyPing: true, LossyFor: [] });
         return new(isDown ? ProblemCode.NotServed : ProblemCode.PartlyServed, isDown ? Critical : Warning, kind, subject,
             isDown ? (Sentence)$"{what} is not served. {Sentence.Reported(first.Message)}"

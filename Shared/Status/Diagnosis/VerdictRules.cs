@@ -148,6 +148,9 @@ internal static class VerdictRules
                 (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),
             ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),
             ProblemCode.ServerLost or ProblemCode.ServerDown => Degraded(problem.Code, ("what", Some(alike))),
+            ProblemCode.ConditionFailed when problem.Nodes.Any(node => view.ReportOf(node)!.Conditions.Any(one =>
+                (one.Group, one.Name, one.Kind) == (data["group"], data["condition"], ConditionReport.ServedKind))) =>
+                Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes, ("variant", "yielded")),
             ProblemCode.ConditionFailed => Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes),
             ProblemCode.RevisionBehind => Degraded("behind", nodes, ("what", Number(status.Cluster.Revision))),
             ProblemCode.NodeStandby or ProblemCode.GroupPinned when Displaced(view, problem) is { } displaced => ("on-standby", displaced),

@@ -41,6 +41,32 @@ public sealed class ServedTests
         WaitFor(pair, $"192.0.2.100 served: Its client check passes on lb{first}");
     }
 
+    [RootFact]
+    [Trait("Suite", "soak")]
+    public void A_move_to_a_node_without_the_clients_route_is_a_stop_in_the_plan_and_ends_when_that_node_yields()
+    {
+        using var cluster = new TruthCluster(TruthSite.All.First(site => site.Name == "haproxy-pair"));
+        cluster.Until(cluster.IsCalm, "the pair does not serve");
+        var (owner, target) = (cluster.Owner, cluster.Standby);
+        using var client =
+            new TruthClient(cluster.Network.Host(cluster.Network.Client), cluster.Vip, cluster.ClientAddresses, patience: 2);
+        cluster.Until(() => cluster.Report(owner).Routes?.Any(route => route.UsedBy is not null) == true, "the owner sees no clients");
+        var move = $"move proxy lb{target}";
+        cluster.Command(3, move + " --dry-run --allow interruption");
+
+        cluster.Run(target, "ip route del default");
+        WaitFor(cluster, "[routes-differ]");
+        Assert.Contains($"stops: it moves to lb{target}, which has no route to its clients in 0.0.0.0/0",
+            cluster.Command(3, move + " --allow interruption", exitCode: null), StringComparison.Ordinal);
+        Assert.Equal([owner], cluster.Holders());
+
+        var said = cluster.Command(3, move + " --allow stop", exitCode: null);
+        Assert.True(said.Contains($"cannot move to lb{target} now: it was not served on", StringComparison.Ordinal), said);
+        cluster.Until(() => cluster.Holders().SequenceEqual([owner]) && client.AnsweredFor(0) > 1, "service does not return");
+        WaitFor(cluster, $"proxy was not served on lb{target}, which is now its last resort: it had no route to the clients");
+        Assert.DoesNotMatch("pinned|no-standby|condition served fails", cluster.Status());
+    }
+
     private static void WaitFor(TruthCluster cluster, string part) =>
         cluster.Until(() => cluster.Status().Contains(part, StringComparison.Ordinal), $"the status lacks \"{part}\"");
 

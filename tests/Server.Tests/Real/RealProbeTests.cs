@@ -10,7 +10,35 @@ namespace ClusterPortal.Server.Tests.Real;
 public sealed class RealProbeTests(ITestOutputHelper output)
 {
     [RootFact]
-    public Task A_probe_shows_an_outage_that_no_node_can_see() => RealCluster.TellAsync(output, async cluster =>
+    public Task A_probe_shows_an_outage_that_no_node_can_see() => ProbeAsync("1000", async (cluster, owner) =>
+    {
+        Tool.InNamespace(owner, "nft 'add table inet f; add chain inet f c { type filter hook input priority 0; }; "
+            + "add rule inet f c ip saddr 10.88.0.4 tcp dport 80 drop'");
+        var status = await cluster.UntilAsync(s => Http(s) is { State: ServedState.NotServed, FailsFor: ["office"] }, "it is not served");
+        Assert.Equal(("bad", "not-served"), (status.Verdict!.Grade, status.Verdict.Word));
+
+        Tool.InNamespace(owner, "nft delete table inet f");
+        await cluster.UntilAsync(s => Http(s).State == ServedState.Served, "it is served again");
+    });
+
+    /// <summary>A repeated SYN gets through, so every client check passes.</summary>
+    [RootFact]
+    [Trait("Suite", "soak")]
+    public Task A_probe_reports_its_share_of_failed_requests() => ProbeAsync("50", async (cluster, owner) =>
+    {
+        Tool.InNamespace(owner, "nft 'add table inet f; add chain inet f c { type filter hook input priority 0; }; "
+            + "add rule inet f c ip saddr 10.88.0.4 tcp flags == syn numgen random mod 100 < 22 drop'");
+        var status = await cluster.UntilAsync(s => Http(s).LossyFor is ["office"], "it is partly served");
+        Assert.Equal("warn", status.Verdict!.Grade);
+        Assert.Matches(@"office only intermittently: \d+% of its requests fail",
+            Assert.Single(status.Problems!, problem => problem.Code == ProblemCode.PartlyServed).Message);
+        Tool.InNamespace(owner, "nft delete table inet f");
+        await cluster.UntilAsync(s => Http(s) is { State: ServedState.Served, LossyFor: [] }, "it is served again");
+    });
+
+    private static ServedStatus Http(ClusterStatus status) => status.Served!.Single(one => one.Service == "http");
+
+    private Task ProbeAsync(string intervalMs, Func<RealCluster, string, Task> story) => RealCluster.TellAsync(output, async cluster =>
     {
         using var folder = new TemporaryFolder();
         await File.WriteAllTextAsync(folder["index.html"], "served");
@@ -23,19 +51,10 @@ public sealed class RealProbeTests(ITestOutputHelper output)
         using var probe = new Child(
         [
             "ip", "netns", "exec", client, .. AgentProgram.Command, "probe", "--state-dir", folder["state"],
-            "--target", $"http://{AgentCluster.Vip}/", "--interval-ms", "1000",
+            "--target", $"http://{AgentCluster.Vip}/", "--interval-ms", intervalMs,
         ]);
         await cluster.UntilAsync(s =>
             Http(s) is { State: ServedState.Served, AnsweredFor: ["b", "c", "office"] }, "the probe gets its page");
-
-        Tool.InNamespace(owner, "nft 'add table inet f; add chain inet f c { type filter hook input priority 0; }; "
-            + "add rule inet f c ip saddr 10.88.0.4 tcp dport 80 drop'");
-        var status = await cluster.UntilAsync(s => Http(s) is { State: ServedState.NotServed, FailsFor: ["office"] }, "it is not served");
-        Assert.Equal(("bad", "not-served"), (status.Verdict!.Grade, status.Verdict.Word));
-
-        Tool.InNamespace(owner, "nft delete table inet f");
-        await cluster.UntilAsync(s => Http(s).State == ServedState.Served, "it is served again");
-
-        static ServedStatus Http(ClusterStatus status) => status.Served!.Single(one => one.Service == "http");
+        await story(cluster, owner);
     });
 }

@@ -26,6 +26,7 @@ public sealed class ClientProbe : IDisposable
     private readonly IPEndPoint _endpoint;
     private readonly byte[] _request;
     private readonly ConnectPoll<HttpProbe> _requests = new(MostOutstanding) { Resets = true };
+    private readonly FailedShare _share = new();
     private readonly Thread _thread;
     private volatile bool _ending;
 
@@ -60,6 +61,18 @@ public sealed class ClientProbe : IDisposable
             _requests.Dispose();
     }
 
+    /// <summary>Adds the share of failed requests to the result of the target's client check, unless that check fails outright.</summary>
+    internal IReadOnlyList<VipObservation> AddLoss(IReadOnlyList<VipObservation> results)
+    {
+        if (_share.Read() is not { } percent)
+            return results;
+        var detail = Sentence.Text($"{percent}% of its requests fail or take more than {(int)Patience.TotalMilliseconds} ms");
+        return [.. results.Select(one =>
+            one is { Test: ClientTest.Check, State: ObservationState.Answered or ObservationState.Pending } && one.Port == _endpoint.Port
+            && one.Addresses.Any(vip => IPAddress.Parse(vip).Equals(_endpoint.Address))
+                ? one with { State = ObservationState.Answered, Lossy = true, Detail = detail } : one)];
+    }
+
     private void Run()
     {
         var next = LeaseClock.Now;
@@ -88,8 +101,11 @@ public sealed class ClientProbe : IDisposable
         if (errno != 0 || probe.Server is not { } by)
         {
             Lose(probe.SentAt);
+            return;
         }
-        else if (Watch.OnAnswered(probe.SentAt, LeaseClock.Now, by) is { } gap)
+
+        _share.Note(probe.SentAt, failed: false);
+        if (Watch.OnAnswered(probe.SentAt, LeaseClock.Now, by) is { } gap)
         {
             _events.Emit(EventKind.ClientGapEnded, EventSeverity.Info, ("target", _target.ToString()),
                 ("gapMs", gap.Length.TotalMilliseconds.ToString("0.0", CultureInfo.InvariantCulture)), ("by", gap.By));
@@ -98,6 +114,7 @@ public sealed class ClientProbe : IDisposable
 
     private void Lose(Instant sentAt)
     {
+        _share.Note(sentAt, failed: true);
         if (Watch.OnLost(sentAt))
             _events.Emit(EventKind.ClientGapStarted, EventSeverity.Warning, ("target", _target.ToString()));
     }

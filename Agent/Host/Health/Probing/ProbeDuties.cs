@@ -47,7 +47,7 @@ internal sealed class ProbeDuties(AgentIdentity identity, string incarnation, Cl
         AgentVersion = AgentVersion.Text,
         UptimeMs = (long)time.GetElapsedTime(_startedAt).TotalMilliseconds,
         RevisionNumber = Volatile.Read(ref _revision),
-        Observations = verifier.Reports,
+        Observations = probe?.AddLoss(verifier.Reports) ?? verifier.Reports,
         Counters = new SortedDictionary<string, long>(StringComparer.Ordinal)
         {
             ["probe-answered"] = probe?.Watch.Answered ?? 0,

@@ -12,7 +12,8 @@ internal static class PlacementText
     {
         foreach (var condition in report.Conditions)
         {
-            var effect = condition.RulesOut ? ", rules this node out" : Weight(condition.Weight);
+            var effect = condition.Kind == ConditionReport.ServedKind ? ", makes this node the last resort"
+                : condition.RulesOut ? ", rules this node out" : Weight(condition.Weight);
             var detail = condition.Detail.Length > 0 ? ": " + condition.Detail : "";
             yield return ("condition",
                 $"{condition.Group} {condition.Name} {condition.State.ToString().ToLowerInvariant()}{effect}{detail}");
@@ -46,7 +47,8 @@ internal static class PlacementText
         .. peer.Groups.Where(g => g.State != GroupState.Stopped || g.Error is not null)
             .Select(g => $"{g.Group} {g.State.ToString().ToLowerInvariant()} on {peer.Node}{(g.Error is null ? "" : ": " + g.Error)}"),
         .. peer.Conditions.Where(c => c.State == ConditionState.Failing)
-            .Select(c => $"{c.Group} condition {c.Name} fails on {peer.Node}: {c.Detail}"),
+            .Select(c => c.Kind == ConditionReport.ServedKind ? $"{c.Group} was not served on {peer.Node}: {c.Detail}"
+                : $"{c.Group} condition {c.Name} fails on {peer.Node}: {c.Detail}"),
     ];
 
     private static string Weight(int? weight) =>
