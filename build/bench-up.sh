@@ -35,7 +35,7 @@ time_phases() { # process, folder
     case $line in
       '==> Building'*) phase='Download NuGet packages, compile' ;;
       '==> Starting the portal'*) phase='Create the database, start the portal' ;;
-      '==> Importing'*) phase='Import the cluster, enrol its nodes' ;;
+      '==> Creating the cluster'*) phase='Create the cluster, enrol its nodes' ;;
       '==> Starting the demonstration'*) phase='Start the cluster, until it serves' ;;
       'The cluster is not healthy'*) fail "$line" ;;
       'Sign in once by: '*) phase=end ;;

@@ -4,11 +4,11 @@
 demo_cluster=lvs-dr-pair
 portal_url=http://127.0.0.1:$port
 
-# method, path, body: prints the answer, fails with the answer's own words.
+# method, path, body, its format: prints the answer, fails with the answer's own words.
 rest() {
   local answer status
   answer=$(curl -sS -m 30 -X "$1" "$portal_url/api/v1$2" -w '\n%{http_code}' \
-    -H @"$runtime/authorization" -H 'Content-Type: application/json' ${3:+--data-binary "$3"}) || return 1
+    -H @"$runtime/authorization" -H "Content-Type: application/${4:-json}" ${3:+--data-binary "$3"}) || return 1
   status=${answer##*$'\n'}
   answer=${answer%$'\n'*}
   case $status in
@@ -22,16 +22,6 @@ read_credentials() {
   (umask 077 && printf 'Authorization: Bearer %s\n' "$(<"$runtime/token")" >"$runtime/authorization")
 }
 
-import_request() {
-  local file separator=
-  printf '{"name":"%s","timing":"default","voters":[{"name":"web1","address":"192.168.2.252"},{"name":"web2","address":"192.168.2.253"}],"files":[' "$demo_cluster"
-  for file in "$root"/build/demo/lvs-dr-pair/*; do
-    printf '%s{"name":"%s","content":"%s","mode":"%s"}' "$separator" "${file##*/}" "$(base64 -w 0 "$file")" 0600
-    separator=,
-  done
-  printf ']}'
-}
-
 cluster_exists() { rest GET "/clusters/$demo_cluster" >/dev/null 2>&1; }
 
 create_cluster() {
@@ -39,13 +29,14 @@ create_cluster() {
     say "found its cluster $demo_cluster in $data"
     return
   fi
-  step "Importing build/demo/lvs-dr-pair (ha.cf, authkeys, haresources, hosts, ldirectord.cf, ipvsadm.rules)"
-  rest POST /import "$(import_request)" >/dev/null || fail "The demonstration's cluster could not be created: see the answer above."
+  step "Creating the cluster from build/demo/topology.yaml"
+  rest POST /clusters "@$root/build/demo/topology.yaml" yaml >/dev/null ||
+    fail "The demonstration's cluster could not be created: see the answer above."
 }
 
-# node, kind: gives the node an identity of its own, once.
+# node, kind, its host if that has another name: gives the node an identity of its own, once.
 enroll() {
-  local folder=$data/nodes/$1 secret
+  local folder=$data/nodes/${3:-$1} secret
   [ ! -e "$folder/enrolled" ] || return 0
   rm -rf "$folder"
   mkdir -p "$folder"
@@ -59,7 +50,7 @@ enroll() {
 enroll_all() {
   local host
   for host in "${servers[@]}"; do enroll "$host" agent; done
-  enroll client probe
+  enroll probe probe client
 }
 
 # Of the portal's answer on standard input: the link, which then opens the demo's cluster.

@@ -56,8 +56,7 @@ internal sealed class DemoForwarder(IKernel kernel) : IForwardingTable
 
             var servers = table.Services.SelectMany(s => s.Destinations.Select(d => (Service: s.Service.Key, Destination: d.Key)))
                 .ToDictionary(key => key, key => Counters(ForwarderRules.NameOf(key.Service, key.Destination)));
-            var services = table.Services.ToDictionary(
-                s => s.Service.Key, s => Sum([.. s.Destinations.Select(d => servers[(s.Service.Key, d.Key)].Statistics)]));
+            var services = table.Services.ToDictionary(s => s.Service.Key, s => Sum(ForwarderRules.TotalsOf(s.Service.Key, _totals)));
             return new IpvsReading(table, services, servers);
         }
     }

@@ -46,6 +46,10 @@ internal static class ForwarderRules
         }, StringComparer.Ordinal);
     }
 
+    /// <summary>Also those of servers that have left the service: a sum that falls would be read as a counter's reset.</summary>
+    public static IpvsStatistics[] TotalsOf(IpvsServiceKey service, Dictionary<string, IpvsStatistics> totals) =>
+        [.. totals.Where(server => server.Key.StartsWith(NameOf(service) + "_", StringComparison.Ordinal)).Select(server => server.Value)];
+
     /// <summary>The connections in the output of <c>nft -j list table</c> that are not closing, by the name of each real server.</summary>
     public static Dictionary<string, int> OpenConnections(string json) => Objects(json, "set").ToDictionary(
         set => (string)set["name"]!,

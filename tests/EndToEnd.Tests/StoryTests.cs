@@ -72,6 +72,8 @@ public sealed class StoryTests(Demonstration demonstration)
     {
         await Assertions.Expect(session.Page.Locator(".verdict.good")).ToBeVisibleAsync();
         await AnswersComeFromAsync("lvs-backup lvs-master web1 web2");
+        await Demonstration.UntilAsync(() => demonstration.Api.GetFromJsonAsync<JsonNode>("clusters/lvs-dr-pair/readiness"),
+            readiness => (string?)readiness!["word"] == "survives", "the demo has no single point of failure");
         await demonstration.Lab.DemoAsync(CancellationToken.None, "stop-web", "web1");
         await Assertions.Expect(session.Page.Locator("section:has(#problems)"))
             .ToContainTextAsync("192.168.2.252", new() { Timeout = 60_000 });

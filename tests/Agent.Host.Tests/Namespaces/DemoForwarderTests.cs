@@ -37,6 +37,9 @@ public sealed class DemoForwarderTests
             File.WriteAllText(go, "");
             Wait.Until(() => File.ReadAllText(page).EndsWith("\n3\n", StringComparison.Ordinal), "the drained server answers");
             Wait.Until(() => OpenOn(3) == 0, "the closed connection is no longer counted");
+
+            Balance(hosts, 1); // the servers that took most connections leave
+            Assert.True(ForwarderRules.TotalsOf(Web, ForwarderRules.Totals(Listing(hosts))).Sum(s => (long)s.Connections) > 150);
         }
         finally
         {
