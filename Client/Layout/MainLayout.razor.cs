@@ -18,6 +18,7 @@ public sealed partial class MainLayout : IDisposable
     private PortalUser? _user;
     private DisplayZone _browserZone = DisplayZone.Utc;
     private bool _utc;
+    private int _alerts;
 
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
@@ -68,9 +69,10 @@ public sealed partial class MainLayout : IDisposable
     private Task TakeClusters(IReadOnlyList<ClusterSummary> clusters) => InvokeAsync(() =>
     {
         var names = clusters.Select(c => c.Cluster.Name).Order(StringComparer.Ordinal).ToList();
-        if (names.SequenceEqual(_clusters, StringComparer.Ordinal))
+        var alerts = clusters.Sum(c => c.OpenAlerts.Count);
+        if (alerts == _alerts && names.SequenceEqual(_clusters, StringComparer.Ordinal))
             return;
-        _clusters = names;
+        (_clusters, _alerts) = (names, alerts);
         StateHasChanged();
     });
 

@@ -10,9 +10,6 @@ namespace ClusterPortal.Client.Layout;
 /// <param name="Past">The moment that is looked at; null: now.</param>
 public sealed record Place(string? Cluster, string Section, string ReturnTo, DateTimeOffset? Past = null)
 {
-    /// <summary>The section whose entry in the menu leads here.</summary>
-    public string MenuEntry => Section is "groups" or "nodes" or "services" or "connectivity" or "drift" ? "map" : Section;
-
     /// <param name="relative">The path after the base, without a leading slash.</param>
     public static Place Of(string relative)
     {

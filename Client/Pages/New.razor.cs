@@ -33,6 +33,13 @@ public sealed partial class New
 
     private static bool AboutBmc(RecipeField question) => question == RecipeField.BmcUser || question == RecipeField.BmcPassword;
 
+    private void Choose(Recipe recipe)
+    {
+        (_recipe, _error) = (recipe, null);
+        while (!recipe.OffersWitness && _answers.Hosts.Count < 3)
+            _answers.Hosts.Add(new());
+    }
+
     private async Task CreateAsync()
     {
         _busy = true;

@@ -10,9 +10,6 @@ namespace ClusterPortal.Client.Pages;
 /// <summary>Every cluster, the worst first; with <c>?at=</c> as they stood at a moment of the past.</summary>
 public sealed partial class Overview
 {
-    /// <summary>Of more clusters only those that need a look show their figures.</summary>
-    private const int Few = 6;
-
     private readonly Watch<IReadOnlyList<ClusterSummary>> _watch = new();
     private readonly Dictionary<string, IReadOnlyList<FailoverStory>> _pastFailovers = new(StringComparer.Ordinal);
     private IReadOnlyList<ClusterSummary>? _clusters;

@@ -47,7 +47,7 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
     private ServedStatus Weigh(string group, List<Sighting> results, HealthCheck? declared)
     {
         if (results.Count == 0)
-            return Unverified(group, $"No node has reported a test. Agents before 0.4.0 run none.");
+            return Unverified(group, $"No node has reported a test yet.");
         var failures = results.FindAll(s => s.Result.State == ObservationState.Failed && HasLink(s));
         var lost = failures.FindAll(s => HasWorked(s, results));
         var errors = failures.FindAll(s => declared is not null && holders.Count > 0 && IsError(s.Result, results));

@@ -15,12 +15,29 @@ public sealed class AlertPageTests : Circuit
         ],
         [new(1, "https://chat.example.net/***", "failed", Samples.Now, "lb1 is dead", 6, "HTTP 200, code 310000")]);
 
+    [Theory]
+    [InlineData(false, "lb1", "No alert recipients")]
+    [InlineData(true, "lb1", null)]
+    [InlineData(true, null, "Alerts silenced")]
+    public void Status_and_the_overview_say_when_no_alert_is_sent(bool hasRecipient, string? silenced, string? said)
+    {
+        Portal.Status = Portal.Status with
+        {
+            Topology = Portal.Status.Topology with { Alerts = new() { Mail = hasRecipient ? ["ops@example.net"] : [] } },
+            Alerts = Troubled with { Silences = [new(silenced, Samples.Now.AddHours(1), "ada", "")] },
+        };
+
+        Assert.Equal(said, Render<Overview>().FindAll(".reach").SingleOrDefault()?.TextContent);
+        Assert.Equal(said, Render<Map>(p => p.Add(s => s.Cluster, "web-pair")).FindAll(".reach").SingleOrDefault()?.TextContent);
+    }
+
     [Fact]
-    public void The_overview_lists_open_alerts()
+    public void The_alerts_page_lists_open_alerts()
     {
         Portal.Clusters = [ClusterJudge.Summary(Portal.Status with { Alerts = Troubled }, Samples.Now)];
 
-        Assert.Contains("The group vip is not running on any node (no quorum", Render<Overview>().Find("ul[aria-label='Open alerts']").TextContent);
+        Assert.Contains("The group vip is not running on any node (no quorum",
+            Render<AlertsPage>().Find("ul[aria-label='Open alerts']").TextContent);
     }
 
     [Fact]
@@ -43,10 +60,10 @@ public sealed class AlertPageTests : Circuit
     }
 
     [Fact]
-    public void The_settings_test_and_add_a_recipient_and_start_and_end_a_silence()
+    public void A_user_can_test_and_add_a_recipient_and_start_and_end_a_silence()
     {
         Portal.Status = Portal.Status with { Alerts = Troubled with { Silences = [new("lb1", Samples.Now, "ada", "new disk")] } };
-        var page = Render<Settings>(p => p.Add(s => s.Cluster, "web-pair"));
+        var page = Render<Alerting>(p => p.Add(s => s.Cluster, "web-pair"));
         void Press(string text) => page.FindAll("button").Single(button => button.TextContent == text).Click();
 
         page.Find("[name=recipient]").Input("ops@example.net");
@@ -65,11 +82,11 @@ public sealed class AlertPageTests : Circuit
     }
 
     [Fact]
-    public void The_settings_show_why_a_delivery_failed_and_send_a_test()
+    public void A_user_can_see_why_a_delivery_failed_and_send_a_test()
     {
         var topology = Portal.Status.Topology with { Alerts = new() { Webhooks = ["https://chat.example.net/***"] } };
         Portal.Status = Portal.Status with { Alerts = Troubled, Topology = topology };
-        var page = Render<Settings>(p => p.Add(s => s.Cluster, "web-pair"));
+        var page = Render<Alerting>(p => p.Add(s => s.Cluster, "web-pair"));
 
         Assert.Contains("Attempt 6: HTTP 200, code 310000", page.Find("[aria-labelledby=alerts] tbody").TextContent);
         page.Find("[aria-labelledby=alerts] button").Click();

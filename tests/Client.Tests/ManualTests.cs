@@ -23,7 +23,7 @@ public sealed class ManualTests
     [Fact]
     public void Every_page_and_problem_links_to_a_section_that_exists()
     {
-        var pages = NavMenu.Sections.SelectMany(section => section.Pages).Concat(NavMenu.Portal).Select(page => page.Section);
+        var pages = MenuPage.All.Select(page => page.Section);
         var codes = typeof(ProblemCode).GetFields().Where(field => field.IsLiteral).Select(field => (string)field.GetValue(null)!);
 
         Assert.All(pages.Concat(["import", "password"]).Select(ManualLinks.OfPage), AssertExists);

@@ -232,11 +232,24 @@ public sealed class OtherPageTests : Circuit
     }
 
     [Fact]
+    public void A_tab_marks_its_menu_entry_and_leads_to_its_neighbours_at_the_same_moment()
+    {
+        var place = Place.Of("clusters/web-pair/revisions/3?at=2026-11-21T14:03:48Z");
+        var menu = Render<NavMenu>(p => p.Add(n => n.Place, place).Add(n => n.User, Portal.User).Add(n => n.AlertCount, 2));
+        var tabs = Render<PageTabs>(p => p.Add(t => t.Place, place)).FindAll("a[href*='?at=']");
+
+        Assert.Equal("Clusters, Alerts (2), Status, History, Configuration, What if, Administration, Manual, REST API",
+            string.Join(", ", menu.FindAll("nav a:not([hidden])").Select(a => a.TextContent)));
+        Assert.Equal("Configuration", menu.Find("[aria-current]").TextContent);
+        Assert.Equal("Topology Settings Alerting Revisions", string.Join(' ', tabs.Select(a => a.TextContent)));
+    }
+
+    [Fact]
     public void Every_letter_of_the_keyboard_leads_to_one_page()
     {
         var menu = Render<NavMenu>(p => p.Add(n => n.Place, Place.Of("clusters/web-pair/map")).Add(n => n.User, Portal.User));
         var letters = menu.FindAll("[data-key]").Select(a => a.GetAttribute("data-key")).ToList();
-        Assert.Equal(13, letters.Count);
+        Assert.Equal(16, letters.Count);
         Assert.Equal(letters.Count, letters.Distinct().Count());
     }
 

@@ -72,6 +72,14 @@ public sealed class RecipeTests : Circuit
     }
 
     [Fact]
+    public void A_witness_does_not_replace_the_third_node_of_replicated_PostgreSQL()
+    {
+        var answers = Answered(new DatabaseRecipe());
+        Assert.Equal("New_MissingThird", new StreamingRecipe().Missing(answers));
+        Assert.Null(new StreamingRecipe().Build(answers).Quorum.Witness);
+    }
+
+    [Fact]
     public void Only_named_real_servers_become_voting_nodes()
     {
         var recipe = new LvsRecipe();
@@ -138,6 +146,8 @@ public sealed class RecipeTests : Circuit
     private static RecipeAnswers Answered(Recipe recipe, ForwardingMethod forwarding = ForwardingMethod.Gate, bool servers = true)
     {
         var answers = new RecipeAnswers { Name = "test", Forwarding = forwarding };
+        if (!recipe.OffersWitness)
+            answers.Hosts.Add(new());
         foreach (var (i, machine) in answers.Hosts.Append(answers.Witness).Concat(servers ? answers.Servers : []).Index())
         {
             (machine.Name, machine.Address, machine.Bmc) = ($"n{i}", $"192.0.2.1{i + 1}", $"203.0.113.1{i}");

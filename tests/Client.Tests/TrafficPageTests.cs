@@ -53,7 +53,8 @@ public sealed class TrafficPageTests : Circuit
     public void An_outdated_result_is_not_green()
     {
         Portal.Status = Portal.Status with { Readiness = new(FailoverReadiness.Survives, 5, 5, []) { Outdated = true } };
-        Assert.Contains("unknown", Render<Overview>().Find(".readiness .state").ClassList, StringComparer.Ordinal);
+        var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
+        Assert.Contains("unknown", page.Find(".readiness .state").ClassList, StringComparer.Ordinal);
     }
 
     private IRenderedComponent<ServicePage> Service() =>

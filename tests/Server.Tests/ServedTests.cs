@@ -63,7 +63,7 @@ public sealed class ServedTests
     {
         (ClusterStatus Status, string Reason)[] cases =
         [
-            (Healthy, "Agents before 0.4.0"),
+            (Healthy, "No node has reported a test"),
             (Seen(("lb1", Echo(Local))), "each has the VIP itself"),
             (Seen(("lb1", Echo(Local)), ("lb2", Echo(Local))), "lb2 has not tested it since it held the VIP"),
             (Seen(("lb2", Lost with { Worked = false })), "never succeeded on lb2"),

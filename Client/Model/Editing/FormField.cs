@@ -11,7 +11,7 @@ namespace ClusterPortal.Client.Model.Editing;
 /// <param name="Inner">Of a part, or of each entry of a list of parts.</param>
 public sealed partial record FormField(string Name, FieldKind Kind, string? Help, bool Required, bool Optional, IReadOnlyList<string> Choices, JsonObject? Inner)
 {
-    /// <summary><c>startTimeoutMs</c> as "start timeout, ms".</summary>
+    /// <summary><c>startTimeoutMs</c> as "start timeout (ms)".</summary>
     public string Label { get; } = LabelOf(Name);
 
     /// <summary>Of names with values: the values are whole numbers.</summary>
@@ -22,7 +22,7 @@ public sealed partial record FormField(string Name, FieldKind Kind, string? Help
         var unit = name.EndsWith("Ms", StringComparison.Ordinal) ? "ms" : name.EndsWith("Seconds", StringComparison.Ordinal) ? "s" : null;
         var bare = unit switch { "ms" => name[..^2], "s" => name[..^7], _ => name };
         var words = Capital().Replace(bare, m => " " + m.Value.ToLowerInvariant());
-        return unit is null ? words : $"{words}, {unit}";
+        return unit is null ? words : $"{words} ({unit})";
     }
 
     [GeneratedRegex("[A-Z]", RegexOptions.None, 1000)]

@@ -15,16 +15,6 @@ public sealed record TopologyPart(string List, string Name, TopologyPart? Owner 
     public JsonObject Schema =>
         List == "virtualServices" ? ServiceSchema : Owner is null ? FormSchema.Entry(List) : FormSchema.Entry(Owner.List, List);
 
-    /// <summary>The optional fields that its form shows at once.</summary>
-    public IReadOnlyList<string> MainFields => List switch
-    {
-        "nodes" => ["priority", "votes", "roles", "addresses"],
-        "groups" => ["preferences", "preferredOnly", "stickiness"],
-        "virtualServices" => ["address", "port", "protocol", "scheduler"],
-        "realServers" => ["name", "port", "forwarding", "weight"],
-        _ => ["prefixLength", "interface", "via", "provider", "parameters", "options", "disabled"],
-    };
-
     public static TopologyPart Node(string name) => new("nodes", name);
 
     public static TopologyPart Group(string name) => new("groups", name);

@@ -26,6 +26,9 @@ public abstract class Recipe
 
     public virtual bool OffersFencing => ProtectsData;
 
+    /// <summary>False: the third voter must run the service too.</summary>
+    public virtual bool OffersWitness => true;
+
     public virtual int MaxHosts => 16;
 
     /// <summary>Its VIP is routed, so it asks for the routing daemon.</summary>
@@ -46,12 +49,14 @@ public abstract class Recipe
         var hosts = Hosts(answers).ToList();
         if (answers.Name.Length == 0 || Fields(answers).Any(f => !f.Optional && answers.Get(f).Length == 0))
             return "New_MissingFields";
-        if (hosts.Count < (HasServers ? 1 : 2) || hosts.Exists(h => !h.Complete) || answers.Witness is { Blank: false, Complete: false })
+        if (hosts.Count < (HasServers ? 1 : 2) || hosts.Exists(h => !h.Complete) || Witness(answers) is { Blank: false, Complete: false })
             return "New_MissingNodes";
         if (HasServers && (!Servers(answers).Any() || Servers(answers).Any(s => s.Address.Length == 0 || (NeedsAgents && !s.Complete))))
             return NeedsAgents ? "New_MissingServerNames" : "New_MissingServers";
         if (Fences(answers) && hosts.Exists(h => h.Bmc.Length == 0))
             return "New_MissingBmc";
+        if (!OffersWitness && hosts.Count < 3)
+            return "New_MissingThird";
         return ProtectsData && Voters(answers) < 3 ? "New_MissingVoter" : null;
     }
 
@@ -59,8 +64,8 @@ public abstract class Recipe
     {
         Name = answers.Name,
         Quorum = IsTwoNode(answers) ? new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = answers.AcceptSplitRisk }
-            : answers.Witness.Blank ? new Quorum()
-            : new Quorum { Policy = QuorumPolicy.Witness, Witness = answers.Witness.Name },
+            : Witness(answers).Blank ? new Quorum()
+            : new Quorum { Policy = QuorumPolicy.Witness, Witness = Witness(answers).Name },
         Paths = [new HeartbeatPath { Name = Path, Kind = PathKind.Unicast }],
         Nodes = Nodes(answers),
         Routing = IsRouted ? new BgpRouting { Daemon = answers.Daemon } : null,
@@ -69,7 +74,7 @@ public abstract class Recipe
 
     /// <summary>Those that run an agent, in the order of the topology's nodes.</summary>
     internal IEnumerable<RecipeMachine> Machines(RecipeAnswers answers) =>
-        Hosts(answers).Concat(Servers(answers).Where(s => s.Name.Length > 0)).Append(answers.Witness).Where(m => !m.Blank);
+        Hosts(answers).Concat(Servers(answers).Where(s => s.Name.Length > 0)).Append(Witness(answers)).Where(m => !m.Blank);
 
     /// <summary>The real servers run resources, so each needs an agent.</summary>
     protected virtual bool NeedsAgents => false;
@@ -107,13 +112,15 @@ public abstract class Recipe
 
     private IEnumerable<RecipeMachine> Hosts(RecipeAnswers answers) => answers.Hosts.Take(MaxHosts).Where(h => !h.Blank);
 
+    private RecipeMachine Witness(RecipeAnswers answers) => OffersWitness ? answers.Witness : new();
+
     private bool Fences(RecipeAnswers answers) => OffersFencing && Hosts(answers).Any(h => h.Bmc.Length > 0);
 
     private List<Node> Nodes(RecipeAnswers answers) =>
     [
         .. Hosts(answers).Select((host, i) => Node(host, NodeRole.Director) with { Priority = i == 0 ? 110 : 100 }),
         .. Servers(answers).Where(s => s.Name.Length > 0).Select(s => Node(s, NodeRole.RealServer)),
-        .. answers.Witness.Blank ? [] : new[] { Node(answers.Witness, NodeRole.Member) },
+        .. Witness(answers).Blank ? [] : new[] { Node(Witness(answers), NodeRole.Member) },
     ];
 
     private static Node Node(RecipeMachine machine, NodeRole role) =>

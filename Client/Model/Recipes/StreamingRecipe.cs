@@ -18,6 +18,8 @@ public sealed class StreamingRecipe : Recipe
 
     public override bool ProtectsData => true;
 
+    public override bool OffersWitness => false;
+
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip, Programs, Settings, Data];
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster) => cluster with

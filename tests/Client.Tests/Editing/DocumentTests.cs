@@ -93,8 +93,8 @@ public sealed class DocumentTests
         Assert.Equal(place, string.Join('|', ChangePlace.Of(pointer).Select(p => $"{p.Term} {p.Name}")));
 
     [Theory]
-    [InlineData("startTimeoutMs", "start timeout, ms")]
-    [InlineData("timeoutSeconds", "timeout, s")]
+    [InlineData("startTimeoutMs", "start timeout (ms)")]
+    [InlineData("timeoutSeconds", "timeout (s)")]
     [InlineData("virtualServices", "virtual services")]
     public void A_property_is_labelled_by_its_name(string name, string label) => Assert.Equal(label, FormField.LabelOf(name));
 }

@@ -50,6 +50,8 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("topology-plan", Pair + "topology", PlanAsync),
         new("yaml", Pair + "topology", TypeYamlAsync),
         new("settings", Pair + "settings"),
+        new("alerting", Pair + "alerting"),
+        new("alerts", "/alerts"),
         new("revisions", Pair + "revisions"),
         new("revision", Pair + "revisions/11", page => page.Locator("#document + .actions button").Last.ClickAsync()),
         new("standby", "/clusters/split/nodes/lvs-master", page => page.Locator("main header .actions button").First.ClickAsync()),
@@ -127,9 +129,9 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         if (!await menu.IsVisibleAsync())
             return;
         await menu.ClickAsync();
-        await page.Locator("nav [data-key=p]").ClickAsync();
+        await page.Locator("nav [data-key=f]").ClickAsync();
         await page.Locator("button.menu[aria-expanded=false]").ClickAsync();
-        await page.Locator("nav [data-key=p][aria-current]").WaitForAsync();
+        await page.Locator("nav [data-key=f][aria-current]").WaitForAsync();
     }
 
     /// <summary>The keyboard goes on into rows that were not drawn before.</summary>
