@@ -25,7 +25,7 @@ public sealed class OptionalFieldTests : Circuit
         input.Find("select").Change(choice);
         Assert.Equal(json, value?.ToJsonString());
         input.Render(p => p.Add(i => i.Value, value));
-        Assert.Equal(choice, Shown());
+        Assert.Equal(choice switch { "true" => "Yes", "false" => "No", _ => choice }, Shown());
 
         input.Find("select").Change("");
         Assert.Null(value);
