@@ -14,19 +14,19 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
     /// <summary>For people. Chat services cut long messages, so of several lines only a critical first one has its details.</summary>
     public string Text() => string.Join('\n', Notices switch
     {
-        [var only] => Lines.Concat(Details(only)),
+        [var only] => [.. Lines, .. Cause(only), .. Details(only)],
         [{ Severity: Notice.Critical } first, ..] when Notices.Count == Lines.Count =>
-            [Lines[0], .. Details(first), "Also:", .. Shortened([.. Lines.Skip(1)], MostLines)],
+            [.. Cause(first), Lines[0], .. Details(first), "Also:", .. Shortened([.. Lines.Skip(1)], MostLines)],
         _ => Shortened(Lines, MostLines).Concat(Notices.Take(1).Select(n => n.Link)),
     });
 
     internal static IEnumerable<string> Shortened(IReadOnlyList<string> lines, int most) =>
         lines.Count <= most ? lines : lines.Take(most).Append(FormattableString.Invariant($"and {lines.Count - most} more"));
 
+    private static string[] Cause(Notice notice) => notice.Cause is { } cause ? ["Cause: " + cause.ReplaceLineEndings(" ")] : [];
+
     private static IEnumerable<string> Details(Notice notice)
     {
-        if (notice.Cause is { } cause)
-            yield return "Cause: " + cause.ReplaceLineEndings(" ");
         if (notice.DowntimeMs is { } downtime)
             yield return "Downtime: " + Duration(TimeSpan.FromMilliseconds(downtime));
         else if (notice.EndedAt is { } end)

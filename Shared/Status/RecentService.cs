@@ -26,6 +26,8 @@ public sealed record RecentService(IReadOnlyDictionary<string, RecentGroup> Grou
     {
         var (known, now) = (Groups.GetValueOrDefault(group.Name) ?? new([], []), view.Status.At);
         var level = view.Levels.Tested(group.Name);
+        if (level == ServiceLevel.EstimatedDown && group.Owners.Count == 0 && known.Owners is [] or [(_, "")])
+            level = ServiceLevel.Unmeasured; // the group has yet to start, or its owner to connect to this portal
         var since = level == ServiceLevel.Down ? view.Levels.FailsSince(group.Name)
             : view.Observers.Any() ? null : view.Status.Nodes.Max(node => node.ReportedAt);
         var owners = known.Owners is [.., var last] && !view.IsReporting(last.Value)

@@ -9,9 +9,9 @@ public sealed record RootCause(ClusterProblem Problem, IReadOnlyList<ClusterProb
     /// <value>Of the worst among them.</value>
     public ProblemSeverity Severity => Consequences.Append(Problem).Max(one => one.Severity);
 
-    /// <value>Whose remedy is the next step: an operation that ends an outage, or else the repair of the cause.</value>
-    public ClusterProblem Next =>
-        Consequences.FirstOrDefault(one => ClientOutcome.IsOutage(one) && one.Remedy.Action is not null) ?? Problem;
+    /// <value>Whose remedy is the next step: that for quorum, an operation that ends an outage, or else the repair of the cause.</value>
+    public ClusterProblem Next => Consequences.FirstOrDefault(one => one.Code == ProblemCode.NoQuorum)
+        ?? Consequences.FirstOrDefault(one => ClientOutcome.IsOutage(one) && one.Remedy.Action is not null) ?? Problem;
 
     /// <summary>The most severe first.</summary>
     /// <param name="problems">Causes before their effects.</param>

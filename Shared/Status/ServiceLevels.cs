@@ -7,6 +7,8 @@ namespace ClusterPortal.Shared.Status;
 /// <summary>The level of each group: that of its worst VIP or virtual service.</summary>
 public sealed class ServiceLevels
 {
+    private static readonly TimeSpan Lately = TimeSpan.FromSeconds(1);
+
     private readonly ClusterView _view;
     private readonly ILookup<string, ClientOutcome> _outcomes;
     private readonly ILookup<(string, string?), ServedEvidence?> _evidence;
@@ -19,10 +21,15 @@ public sealed class ServiceLevels
     }
 
     /// <summary>An answer from before a probe's gap or a failover says nothing about this moment.</summary>
-    public ServiceLevel Now(string group) =>
-        _view.Gaps.Any(gap => gap.Group == group && gap.To is null) ? ServiceLevel.Down
-        : _view.Moves.Any(move => move.Group == group && move.IsFailover) ? ServiceLevel.EstimatedDown
-        : Tested(group);
+    public ServiceLevel Now(string group)
+    {
+        var gaps = _view.Gaps.Where(gap => gap.Group == group && !(_view.Status.At - gap.To > Lately)).ToList();
+        var (open, move) = (gaps.Find(gap => gap.To is null), _view.Moves.FirstOrDefault(one => one.Group == group));
+        if (open is not null && (move is not null || _view.Status.At - open.From > Lately / 2))
+            return ServiceLevel.Down;
+        var level = move?.IsFailover == true ? ServiceLevel.EstimatedDown : Tested(group);
+        return level > ServiceLevel.Partial && (open is not null || gaps.Count > 1) ? ServiceLevel.Partial : level;
+    }
 
     internal ServiceLevel Tested(string group)
     {

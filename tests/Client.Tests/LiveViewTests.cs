@@ -68,6 +68,20 @@ public sealed class LiveViewTests : Circuit
     }
 
     [Fact]
+    public void A_new_warning_is_listed_at_once_and_leads_only_if_it_lasts()
+    {
+        Portal.Status = Served(Samples.Healthy());
+        var page = Visit();
+
+        Portal.Push(Portal.Status.With("web2", report => report with { Preflight = [new(PreflightCheck.Time, "bad", "skew")] }));
+
+        page.WaitForAssertion(() => Assert.Contains("skew", page.Find("[aria-labelledby=problems]").TextContent, StringComparison.Ordinal));
+        Assert.Contains("good", page.Find(".verdict").ClassList);
+        Clock.Advance(TimeSpan.FromSeconds(3));
+        page.WaitForElement(".verdict.warn");
+    }
+
+    [Fact]
     public void Only_colours_and_lines_change_when_a_node_dies()
     {
         var (before, after) = (PathLayout.Of(Samples.Healthy(), Samples.Now), PathLayout.Of(Samples.FailedOver(), Samples.Now));

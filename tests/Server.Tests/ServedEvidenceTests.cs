@@ -95,7 +95,7 @@ public sealed class ServedEvidenceTests
     [Theory]
     [InlineData("lb1", ProblemSeverity.Warning)]
     [InlineData("lb2", ProblemSeverity.Critical)]
-    [InlineData(null, ProblemSeverity.Critical)]
+    [InlineData(null, ProblemSeverity.Warning)]
     public void A_node_that_is_about_to_rejoin_is_no_worse_to_a_member_than_a_lost_one(string? asker, ProblemSeverity severity)
     {
         var status = View(Check).Status.With("lb2", r => r with { Membership = r.Membership with { Quorate = false } });

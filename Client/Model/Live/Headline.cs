@@ -10,7 +10,13 @@ namespace ClusterPortal.Client.Model.Live;
 /// <param name="Move">The finished move that is worth a sentence; null: none.</param>
 public sealed record Headline(string Grade, string Title, string Text, RootCause? Cause, FailoverStory? Move)
 {
+    /// <summary>The nodes' reports of one change arrive within this time.</summary>
+    public static readonly TimeSpan Settling = TimeSpan.FromSeconds(1.5);
+
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(10);
+
+    /// <value>It is a warning so new that the next report may end it.</value>
+    public bool MayPass { get; private init; }
 
     public static Headline Of(ClusterView view, DateTimeOffset now, IStringLocalizer words)
     {
@@ -25,18 +31,30 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
             return new(verdict.Grade, words.Say("Headline_FailedOver", ("node", last.To)), $"{why} {Clients(view, words)}", cause, last);
         }
 
-        var fact = verdict.Data.Where(one => one.Key != "clients").ToDictionary(StringComparer.Ordinal);
-        return new(verdict.Grade, words.Title(verdict),
-            $"{words.Sentence(verdict with { Data = fact })} {Clients(view, words)}".TrimEnd(), cause,
-            last is { Finished: false } || now - last?.StartedAt < Recent ? last : null);
+        var fact = words.Sentence(verdict with
+        {
+            Data =
+            verdict.Data.Where(d => d.Key != "clients").ToDictionary(StringComparer.Ordinal)
+        });
+        var isRelated = last is { Finished: false } || (now - last?.StartedAt < Recent && !IsBefore(view, last!, cause));
+        return new(verdict.Grade, words.Title(verdict), $"{fact} {Clients(view, words)}".TrimEnd(), cause, isRelated ? last : null)
+        {
+            MayPass = verdict.Grade == "warn" && now - cause?.Problem.Since < Settling,
+        };
     }
+
+    /// <summary>A move that ended before the problem began would read as its cause.</summary>
+    private static bool IsBefore(ClusterView view, FailoverStory move, RootCause? cause) => cause is not null
+        && !cause.Problem.Nodes.Contains(move.From, StringComparer.Ordinal)
+        && (cause.Problem.Since - view.OnPortalClock(move.To, move.StartedAt) - Settling).TotalMilliseconds > (move.DowntimeMs ?? 0);
 
     private static Headline Moving(ClusterView view, MoveView move, IStringLocalizer words)
     {
         var what = view.Moves.Count > 1 ? words.Say("Headline_Groups", ("n", view.Moves.Count))
             : view.Group(move.Group)!.Addresses.FirstOrDefault() ?? move.Group;
         var text = words.Say(move.To is null || view.Moves.Count > 1 ? "Headline_Leaves" : "Headline_Goes",
-            ("cause", words.Word("Cause", move.Cause)), ("what", what), ("node", move.To));
+            ("cause", move.IsFailover ? words.Word("Cause", move.Cause) : words.Say("Headline_Planned")),
+            ("what", what), ("node", move.To));
         return new(move.IsFailover
             ? "bad" : "busy", words.Say(move.IsFailover ? "Headline_FailingOver" : "Headline_Moving", ("node", move.From)),
             $"{text} {words.Say(view.Levels.Now(move.Group) == ServiceLevel.Down ? "Headline_NoAnswer" : "Headline_MayWait")}", null,
@@ -58,7 +76,9 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         if (view.Verdict is { Grade: "unknown" } or { Word: ProblemCode.Observing } || view.Verdict.Data.ContainsKey("ipvs")
             || (view.Problems.Any(IsGrave) && !view.Verdict.Data.ContainsKey("clients")))
             return "";
-        return view.Gaps.Any(gap => gap.To is null) ? words.Say("Headline_ProbeWaits")
+        return view.Gaps.Select(gap => gap.Group).Distinct(StringComparer.Ordinal)
+            .Any(name => view.Levels.Now(name) <= ServiceLevel.Partial)
+            ? words.Say("Headline_ProbeWaits")
             : view.Problems.Any(problem => problem.Code == ProblemCode.ServerLost) ? words.Say("Headline_SomeFail")
             : words.Clients(view.Evidence);
     }

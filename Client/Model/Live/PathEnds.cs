@@ -57,7 +57,8 @@ internal sealed class PathEnds(ClusterStatus status, DateTimeOffset now)
         var rate = directors.Count == 0 ? 0 : server.Report?.Statistics?.ConnectionsPerSecond ?? 0;
         var (grade, key) = server switch
         {
-            { Grade: not "bad" } when isOnLostNode => ("warn", "Path_NodeLost"),
+            _ when isOnLostNode => (server.Grade == "bad" ? "bad" : "warn", "Path_NodeLost"),
+            { State: "unknown" } when _view.Moves.Count > 0 => ("waiting", "Path_NoTraffic"),
             { State: "up" or "idle" } when directors.Count == 0 => ("waiting", "Path_NoTraffic"),
             { State: "down" } => ("bad", "Path_CheckFails"),
             { State: "up" } when rate > 0 => ("good", "Path_UpAt"),

@@ -29,7 +29,8 @@ internal static class PlanView
     [
         .. ChangeView.Lines(plan.Changes, inWords),
         .. plan.Moves.Where(move => move.From is null).Select(Move),
-        .. plan.Hurt.Select(hurt => $"{hurt.Connections} connections of {hurt.Service} on {hurt.Node} break ({hurt.Why})."),
+        .. plan.Hurt.Select(hurt => $"{hurt.Connections} connections of {hurt.Service} on {hurt.Node} "
+            + $"{(hurt.Why == "server-removed" ? "may break" : "break")} ({hurt.Why})."),
         .. plan.Nodes.SelectMany(node => node.Steps.Select(step => $"{node.Node}: {step.Command}")),
         .. Risks(plan).Where(risk => withStanding || risk.Standing != true)
             .Select(risk => $"{(risk.Standing == true ? "Standing risk" : "Risk")}: {risk.Message} {risk.Remedy}"),

@@ -43,8 +43,10 @@ internal sealed partial class StatusView
 
     public IEnumerable<string> Lines()
     {
-        yield return $"Cluster {_status.Cluster.Name}, revision {_status.Cluster.Revision}: {Wording.Title(Verdict)}";
-        yield return Wording.Sentence(Verdict);
+        var move = _view.LeadingMove;
+        var title = move is null ? Wording.Title(Verdict) : Wording.Title(move);
+        yield return $"Cluster {_status.Cluster.Name}, revision {_status.Cluster.Revision}: {title}";
+        yield return move is null ? Wording.Sentence(Verdict) : $"Clients may get no answer until group {move.Group} has moved.";
         if (_view.Quorum is { } quorum)
         {
             yield return $"Quorum: {(quorum.Quorate ? "yes" : "NO")} ({quorum.Votes} of {quorum.VotesTotal} votes, "
@@ -154,19 +156,23 @@ internal sealed partial class StatusView
     {
         if (_status.PortalTrouble is { } trouble)
             yield return "The portal reports " + trouble;
-        foreach (var problem in Problems.OrderByDescending(one => ClientOutcome.IsOutage(one.Code)))
-        {
-            var message = problem.Data.TryGetValue("warning", out var warning)
-                ? $"{problem.Subject}: {Wording.Warning(warning)}"
-                : problem.Message;
-            // Only the portal remembers a start time. An older one sends none, and a guess would change with every call.
-            var since = _status.Problems?.Any(p => p.Key == problem.Key) == true ? $", since {Wording.Time(problem.Since)}" : "";
-            yield return $"{ProblemWords.Severity(problem)}: {message} [{problem.Code}{since}]";
-            foreach (var line in ProblemWords.PlanOf(_view, problem) is { } plan ? WaysOut(plan) : [])
-                yield return line;
-            if (ProblemWords.PlanOf(_view, problem) is null && (warning is null || problem.Severity > ProblemSeverity.Info))
-                yield return RemedyLine(ProblemWords.Remedy(problem, throughPortal: true));
-        }
+        foreach (var line in _view.RootCauses.SelectMany(cause =>
+            Lines(cause.Problem).Concat(cause.Consequences.SelectMany(Lines).Select(effect => "    " + effect))))
+            yield return line;
+    }
+
+    private IEnumerable<string> Lines(ClusterProblem problem)
+    {
+        var message = problem.Data.TryGetValue("warning", out var warning)
+            ? $"{problem.Subject}: {Wording.Warning(warning)}"
+            : problem.Message;
+        // Only the portal remembers a start time. An older one sends none, and a guess would change with every call.
+        var since = _status.Problems?.Any(p => p.Key == problem.Key) == true ? $", since {Wording.Time(problem.Since)}" : "";
+        yield return $"{ProblemWords.Severity(problem)}: {message} [{problem.Code}{since}]";
+        foreach (var line in ProblemWords.PlanOf(_view, problem) is { } plan ? WaysOut(plan) : [])
+            yield return line;
+        if (ProblemWords.PlanOf(_view, problem) is null && (warning is null || problem.Severity > ProblemSeverity.Info))
+            yield return RemedyLine(ProblemWords.Remedy(problem, throughPortal: true));
     }
 
     private string RemedyLine(string remedy) => "  remedy: " + Command().Replace(remedy, command => command.Value + ClusterSuffix);

@@ -19,8 +19,11 @@ internal static class Wording
     public static string Title(Verdict verdict) => Find($"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("clients")}")
         ?? Find($"Verdict_{verdict.Word}_Title") ?? verdict.Word;
 
+    public static string Title(MoveView move) =>
+        Find(move.IsFailover ? "Headline_FailingOver" : "Headline_Moving")!.Replace("{node}", move.From, StringComparison.Ordinal);
+
     public static string Sentence(Verdict verdict) =>
-        Say("Verdict_" + verdict.Word, verdict.Data.GetValueOrDefault("reason"), verdict.Data)
+        Say("Verdict_" + verdict.Word, verdict.Data.GetValueOrDefault("variant") ?? verdict.Data.GetValueOrDefault("reason"), verdict.Data)
         + (verdict.Data.TryGetValue("clients", out var clients)
             ? " " + Say("VerdictClients", verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");

@@ -45,8 +45,10 @@ internal static class NodeRules
         var others = Some(partition.Where(other => other != node));
         var lack = report.Conditions.FirstOrDefault(c => c is { Kind: ConditionReport.HostKind, State: ConditionState.Failing });
 
-        // To a member with quorum a partitioned node is lost, which is a warning. Its answer, just before it rejoins, is no worse.
-        var severity = view.Status.SeenFrom is { } asker && view.ReportOf(asker) is { Membership.Quorate: true } ? Warning : Critical;
+        // A node that has given everything up costs no more than a lost one. To a member with quorum it is lost in any case.
+        var isHarmless = view.Status.SeenFrom is { } asker ? view.ReportOf(asker) is { Membership.Quorate: true }
+            : view.HasQuorum && report.Groups.All(group => group.State.IsIdle());
+        var severity = isHarmless ? Warning : Critical;
         return (view.HasQuorum ? report.Membership.Quorate : partition.Contains(node)) ? null
             : new(ProblemCode.NodePartitioned, severity, SubjectKind.Node, node,
                 lack is null ? (Sentence)$"{node} is up, but is partitioned from {others} and has no quorum."

@@ -94,7 +94,7 @@ internal static class OutageRules
 
     private static Finding Down(ClusterView view, GroupView group, PlacementReport? plan, List<string> faults)
     {
-        var (remedy, action) = CopyRules.RemedyFor(view, group) is { } choose ? (choose, null) : Remedy(group, plan);
+        var (remedy, action) = CopyRules.RemedyFor(view, group) is { } choose ? (choose, null) : Remedy(view, group, plan);
         return new(WaitReasons.WaitsForOperator(plan) ? ProblemCode.GroupBlocked : ProblemCode.GroupDown, Critical,
             SubjectKind.Group, group.Name,
             plan is not null && PlacementWords.WaitReason(plan) is { } wait ? (Sentence)$"Group {group.Name} is down: {wait}."
@@ -134,10 +134,10 @@ internal static class OutageRules
     private static IEnumerable<string> OutagesOf(string group) => Keys(group, ProblemCode.GroupDown, ProblemCode.GroupBlocked);
 
     /// <summary>The coordinator lists every way out. This is the first, unless a confirmation would end the wait at once.</summary>
-    private static (Sentence Text, OperationRequest? Action) Remedy(GroupView group, PlacementReport? plan)
+    private static (Sentence Text, OperationRequest? Action) Remedy(ClusterView view, GroupView group, PlacementReport? plan)
     {
         if (plan?.WaitingFor == WaitReasons.Quorum)
-            return (ProblemRemedies.RestoreQuorum, null);
+            return (view.HasQuorum ? ProblemRemedies.RestoreQuorum : QuorumRules.NoQuorum(view).Remedy, null);
         var remedy = plan?.Remedies.OrderBy(r => r.Action != OperationKind.ConfirmFenced).FirstOrDefault() ?? OfClone(group);
         if (remedy is null)
             return (plan?.WaitingFor == WaitReasons.NoCandidate ? ProblemRemedies.ChangePlacement : ProblemRemedies.Wait, null);

@@ -35,7 +35,7 @@ internal static class QuorumRules
     }
 
     /// <summary>The agents need a quorum of the previous voters to agree on fewer, so removing too many stops the cluster.</summary>
-    private static Finding NoQuorum(ClusterView view)
+    public static Finding NoQuorum(ClusterView view)
     {
         var (status, votes, needed) = (view.Status, view.Quorum!.Votes, view.Reports.Max(r => r.Membership.VotesNeeded));
         var configured = status.Topology.Nodes.Sum(n => n.Votes);

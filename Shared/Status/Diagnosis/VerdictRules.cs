@@ -170,7 +170,7 @@ internal static class VerdictRules
             .Where(g => g.IsWanted && (isPin ? g.Name : ClusterJudge.Preferred(view.Status.Topology, g.Declared)) == problem.Subject)
             .SelectMany(g => g.Addresses).FirstOrDefault(a => view.HoldersOf(a).Any(node => node != preferred));
         return address is null ? null
-            : [("address", address), ("node", view.HoldersOf(address).First()), ("preferred", preferred),
+            : [("address", address), ("node", view.HoldersOf(address).First(node => node != preferred)), ("preferred", preferred),
                 ("reason", isPin ? "move" : "standby"), .. Votes(view)];
     }
 

@@ -21,6 +21,10 @@ public sealed class FailedShareTests
         Assert.All(Send(1_000, i => i is (> 100 and < 250) or 252 or 255 or (> 500 and < 520)), percent => Assert.Null(percent));
 
     [Fact]
+    public void A_failover_among_rare_failures_is_no_loss() =>
+        Assert.All(Send(1_000, i => i is > 100 and < 250 || i % 50 == 0), percent => Assert.Null(percent));
+
+    [Fact]
     public void A_rare_failure_is_no_loss() => Assert.All(Send(1_000, i => i % 50 == 0), percent => Assert.Null(percent));
 
     private List<int?> Send(int count, Func<int, bool> fails) => [.. Enumerable.Range(0, count).Select(i =>

@@ -63,8 +63,13 @@ public static class SamplesShapes
         };
         var status = sample with
         {
-            Topology = sample.Topology with { Nodes = [.. names.Select(name => new Node { Name = name })], Groups =
-                groups, VirtualServices = [] },
+            Topology = sample.Topology with
+            {
+                Nodes = [.. names.Select(name => new Node { Name = name })],
+                Groups =
+                groups,
+                VirtualServices = []
+            },
             Nodes = [.. names.Select(name => Samples.Node(name, up, owner: null) with { Connected = name != lost })],
         };
         return With(status, report => report with

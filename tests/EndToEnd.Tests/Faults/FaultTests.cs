@@ -138,7 +138,7 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
         var expected = lost.Count > 1 ? new Reality("", Reality.Unanswered)
             : new Reality(lost.Contains(Lab.Master) ? Lab.Backup : Lab.Master, string.Join(' ', servers));
         var (grade, banner) = lost.Count > 1 ? ("bad", "clients get no answer")
-            : lost is [var only] ? (_faults.Exists(f => f.Verb == "cut") ? "bad" : "warn", only)
+            : lost is [var only] ? ("warn", only)
             : _faults.Exists(f => f.LosesServer) ? ("warn", ":80") : ("good", $"{Reality.Vip} is on {Lab.Master}");
         await ShowsAsync(expected,
             shown => shown.Grade == grade && shown.Banner.Contains(banner, StringComparison.Ordinal)

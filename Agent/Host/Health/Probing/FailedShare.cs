@@ -42,7 +42,12 @@ internal sealed class FailedShare
             var seconds = sent.Where((one, i) => one.Failed && i > 0 && !sent[i - 1].Failed)
                 .DistinctBy(one => one.SentAt.Ticks / TimeSpan.TicksPerSecond).Count();
             var percent = 100 * sent.Count(one => one.Failed) / Math.Max(1, sent.Count);
-            _isLossy = seconds >= LeastSeconds && percent >= (_isLossy ? EndPercent : BeginPercent);
+
+            // The longest run may be a failover, which a few stray failures must not turn into steady loss.
+            var (run, longest) = (0, 0);
+            sent.ForEach(one => longest = Math.Max(longest, run = one.Failed ? run + 1 : 0));
+            var steady = 100 * (sent.Count(one => one.Failed) - longest + 1) / (sent.Count - longest + 1);
+            _isLossy = seconds >= LeastSeconds && steady >= (_isLossy ? EndPercent : BeginPercent);
             return _isLossy ? percent : null;
         }
     }

@@ -24,9 +24,8 @@ internal static class ProblemText
     /// <summary>The remedies that the coordinator names are printed with its plan, and minor warnings with their node.</summary>
     public static IEnumerable<(string Name, string Value)> Of(ClusterView view)
     {
-        var problems = view.Problems.Where(_ => view.Reports.Count > 0)
-            .Where(p => p.Severity > ProblemSeverity.Info || !p.Data.ContainsKey("warning"))
-            .OrderByDescending(p => ClientOutcome.IsOutage(p.Code)).ToList();
+        var problems = view.RootCauses.Where(_ => view.Reports.Count > 0).SelectMany(cause => cause.Consequences.Prepend(cause.Problem))
+            .Where(p => p.Severity > ProblemSeverity.Info || !p.Data.ContainsKey("warning")).ToList();
         foreach (var problem in problems.Take(MostProblems))
         {
             yield return ("problem", $"{ProblemWords.Severity(problem)}: {problem.Message} [{problem.Code}]");
