@@ -75,7 +75,8 @@ public sealed class LiveViewTests : Circuit
 
         Portal.Push(Portal.Status.With("web2", report => report with { Preflight = [new(PreflightCheck.Time, "bad", "skew")] }));
 
-        page.WaitForAssertion(() => Assert.Contains("skew", page.Find("[aria-labelledby=problems]").TextContent, StringComparison.Ordinal));
+        page.WaitForAssertion(() =>
+            Assert.Contains("skew", page.Find("[aria-labelledby=problems]").TextContent, StringComparison.Ordinal));
         Assert.Contains("good", page.Find(".verdict").ClassList);
         Clock.Advance(TimeSpan.FromSeconds(3));
         page.WaitForElement(".verdict.warn");

@@ -50,7 +50,7 @@ public sealed class TrueVerdictTests : Circuit
     {
         var alone = Samples.Node("lvs-master", ["lvs-master"], owner: null);
         var status = Samples.FailedOver() with { Nodes = [alone, .. Samples.FailedOver().Nodes.Skip(1)] };
-        Assert.Equal("bad split", Of(status.Calm()
+        Assert.Equal("warn split", Of(status.Calm()
             .With("lvs-master", r => r with { Groups = [new() { Group = "lvs", State = GroupState.Failed }] })));
     }
 
