@@ -87,6 +87,8 @@ public interface IPortal
     Task<Answer<ClusterAvailability>> Availability(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> subjects,
         DateTimeOffset? at, CancellationToken cancellationToken = default);
 
+    Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default);
+
     /// <summary>Drills that fit the cluster as it is; <c>firewall</c> is the experiment in which links are cut one after the other.</summary>
     Task<IReadOnlyList<DrillPlan>> DrillPresets(string cluster, CancellationToken cancellationToken = default);
 

@@ -6,13 +6,17 @@ using Microsoft.AspNetCore.Components;
 
 namespace ClusterPortal.Client.Pages;
 
-/// <summary>One failover, as it happens or afterwards, in milliseconds. Without an id the newest.</summary>
+/// <summary>The incidents, and the timeline of one failover as it happens or afterwards: without an id, the newest.</summary>
 public sealed partial class Failover
 {
     private long? _other;
 
     [Parameter]
     public long? Id { get; set; }
+
+    /// <summary>The group or service whose incidents are listed; null: all.</summary>
+    [SupplyParameterFromQuery]
+    public string? Subject { get; set; }
 
     [CascadingParameter]
     private DisplayZone Zone { get; set; } = DisplayZone.Utc;

@@ -33,8 +33,11 @@ public static class Ages
     public static string Ms(double value) => value.ToString("0.0", CultureInfo.InvariantCulture);
 
     /// <summary>With its unit: milliseconds below a second, otherwise seconds.</summary>
-    public static string Downtime(this IStringLocalizer localizer, double ms) =>
-        ms < 1_000 ? localizer.Say("Ms", ("n", Ms(ms))) : localizer.Say("Downtime_Seconds", ("n", Ms(ms / 1_000)));
+    public static string Downtime(this IStringLocalizer localizer, double ms) => localizer.Length((long)Math.Round(ms));
+
+    /// <summary>With the word for how it is known.</summary>
+    public static string Downtime(this IStringLocalizer localizer, double? ms, bool isMeasured) => ms is not { } known ? "–"
+        : localizer.Say(isMeasured ? "Incident_Measured" : "Incident_Estimated", ("time", localizer.Downtime(known)));
 
     public static string Length(this IStringLocalizer localizer, long ms)
     {

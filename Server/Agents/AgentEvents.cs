@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Agents;
@@ -30,6 +31,7 @@ public sealed class AgentEvents(
         if (heard is null && fit.Exists(AlertingEvents.IsInDoubt))
             return agents.LastSequence(agent.Id);
         var behind = heard is null ? TimeSpan.Zero : heard.ArrivedAt - heard.Report.At;
+        fit = fit.ConvertAll(e => e.Kind == EventKind.GroupStarted ? ProbeWitness.Note(e, cluster.Probes, behind) : e);
         var batch = new EventBatch(agent.ClusterId, cluster.Head.Name, agent.Id, agent.Node, fit);
         if (await writer.WriteAsync(batch with { IsAlert = e => AlertingEvents.IsDue(e, behind) }))
             agents.Stored(agent.Id, history.Max(e => e.Sequence));

@@ -27,8 +27,9 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
 
     private static IEnumerable<string> Details(Notice notice)
     {
+        var basis = notice.DowntimeMeasured switch { true => ", measured", false => ", estimated", null => "" };
         if (notice.DowntimeMs is { } downtime)
-            yield return "Downtime: " + Duration(TimeSpan.FromMilliseconds(downtime));
+            yield return "Downtime: " + Duration(TimeSpan.FromMilliseconds(downtime)) + basis;
         else if (notice.EndedAt is { } end)
             yield return "Lasted: " + Duration(end - notice.StartedAt);
         if (notice.Remedy is { } remedy)

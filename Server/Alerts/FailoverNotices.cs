@@ -30,13 +30,15 @@ internal sealed class FailoverNotices(IAlertWording words)
             : ("failover", $"{what} moved from {story.From ?? "another node"} to {story.To}.");
         var severity = IsUnplanned(first) ? Notice.Warning : Notice.Info;
         var id = FormattableString.Invariant($"{cluster}/{kind}/{first.Started.Id}");
+        var worst = together.MaxBy(a => a.Story.DowntimeMs)!.Story;
         return new(id, Notice.Event, kind, severity, string.Join(", ", groups), summary, story.StartedAt)
         {
             Cause = words.Cause(story)
                 + (first.FailedCondition is { } failed ? $" {failed.Said("condition")} on {failed.Node}: {failed.Said("detail")}" : ""),
             From = story.From,
             To = story.To,
-            DowntimeMs = (long?)together.Max(a => a.DowntimeMs),
+            DowntimeMs = worst.DowntimeMs is { } ms ? (long)Math.Round(ms) : null,
+            DowntimeMeasured = worst.DowntimeMs is null ? null : worst.ClientGapMs is not null,
             Link = FormattableString.Invariant($"{words.Link(cluster)}/failover/{story.Id}"),
         };
     }

@@ -7,11 +7,28 @@ namespace ClusterPortal.Server.Api;
 /// <summary>What clients got in the last 30 days.</summary>
 public static class AvailabilityApi
 {
-    public static void Map(RouteGroupBuilder api) => api.MapGet("/clusters/{cluster}/availability", Availability)
-        .WithTags("Status").WithSummary("Availability and outages of each group's VIPs and each virtual service")
-        .RequireAuthorization(Roles.Viewer)
-        .WithDescription("For the last 30 days. Time that was unverified, or that no portal watched, never counts as served. "
-            + "limit: the outages of each item.");
+    public static void Map(RouteGroupBuilder api)
+    {
+        api.MapGet("/clusters/{cluster}/availability", Availability)
+            .WithTags("Status").WithSummary("Availability and outages of each group's VIPs and each virtual service")
+            .RequireAuthorization(Roles.Viewer)
+            .WithDescription("For the last 30 days. Time that was unverified, or that no portal watched, never counts as served. "
+                + "limit: the outages of each item.");
+        api.MapGet("/clusters/{cluster}/incidents", ListIncidents)
+            .WithTags("Status").WithSummary("Failovers, outages and planned moves, with cause, preceding change and downtime")
+            .RequireAuthorization(Roles.Viewer)
+            .WithDescription("For the last 30 days, newest first. planned: only planned moves, or only the others. "
+                + "subject: only those of this group or virtual service. cursor: from the previous page.");
+    }
+
+    /// <summary>Lists a page of the cluster's incidents.</summary>
+    private static async Task<Results<Ok<IncidentPage>, ProblemHttpResult>> ListIncidents(
+        string cluster, IncidentService incidents, CancellationToken cancellationToken,
+        bool? planned = null, string? subject = null, string? cursor = null, int limit = IncidentQuery.UsualLimit)
+    {
+        var answer = await incidents.ReadAsync(cluster, new(limit, planned, subject, cursor), cancellationToken);
+        return answer.Error is { } error ? Problems.Of(error) : TypedResults.Ok(answer.Value);
+    }
 
     private static async Task<Results<Ok<ClusterAvailability>, ProblemHttpResult>> Availability(
         string cluster, AvailabilityService availability, CancellationToken cancellationToken,

@@ -13,7 +13,18 @@ public sealed record AvailabilitySpan(Guid ClusterId, string Subject, long Id, S
     /// <value>Null unless it is an outage.</value>
     public OutageCause? Cause { get; init; }
 
+    /// <value>A probe timed it. A move's span without length lost nothing if so; otherwise its downtime is unknown.</value>
+    public bool IsMeasured { get; init; }
+
+    /// <value>The <see cref="FailoverStory.Id"/> of a move; null before 0.5.0.</value>
+    public long? FailoverId { get; init; }
+
     public bool IsFromEvents => Id < 0;
+
+    public TimeSpan Length => To - From;
+
+    public (SubjectKind Kind, string Name) KindAndName =>
+        (Subject.StartsWith("service:", StringComparison.Ordinal) ? SubjectKind.Service : SubjectKind.Group, Subject.Split(':', 2)[^1]);
 
     public static string SubjectOf((SubjectKind Kind, string Name) subject) =>
         (subject.Kind == SubjectKind.Service ? "service:" : "group:") + subject.Name;

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ClusterPortal.Shared.Contracts;
 using Npgsql;
 
@@ -9,7 +10,10 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
     public const int MostPerSubject = 5_000;
     public const int MostPerCluster = 200_000;
 
+    private const string Columns = "subject, id, state, started_at, ended_at, open, cause";
+
     // In the order of the key, so that two replicas cannot deadlock. A gap keeps its place if its node's clock is corrected later.
+    // It shrinks only when a measurement replaces an estimate.
     private const string Upsert =
         """
         INSERT INTO availability_spans AS s (cluster_id, subject, id, state, started_at, ended_at, open, cause)
@@ -17,6 +21,7 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         ORDER BY 1, 2, 3 ON CONFLICT (cluster_id, subject, id) DO UPDATE SET open = excluded.open, cause = excluded.cause,
           ended_at = CASE WHEN s.id < 0 THEN s.started_at + (excluded.ended_at - excluded.started_at) ELSE excluded.ended_at END
         WHERE s.id > 0 OR excluded.ended_at - excluded.started_at > s.ended_at - s.started_at
+          OR (excluded.cause LIKE '%"measured":true%' AND s.cause NOT LIKE '%"measured":true%')
         """;
 
     // A long served span is cut at the same time as the rest, or it would cover the outages that are deleted.
@@ -42,33 +47,23 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         {
             await using var command = source.Command(Upsert, Column(s => s.ClusterId), Column(s => s.Subject), Column(s => s.Id),
                 Column(s => (int)s.State), Column(s => s.From.ToUniversalTime()), Column(s => s.To.ToUniversalTime()),
-                Column(s => s.IsOpen), Column(s => s.Cause is null ? null : StoredJson.Write(s.Cause)));
+                Column(s => s.IsOpen), Column(CauseText));
             await command.ExecuteNonQueryAsync(cancellationToken);
 
             T[] Column<T>(Converter<AvailabilitySpan, T> of) => Array.ConvertAll(batch, of);
         }
     }
 
-    public async Task<IReadOnlyList<AvailabilitySpan>> ReadAsync(Guid cluster, string[] subjects, CancellationToken cancellationToken)
-    {
-        await using var command = source.Command(
-            "SELECT subject, id, state, started_at, ended_at, open, cause FROM availability_spans "
-            + "WHERE cluster_id = $1 AND subject = ANY($2)", cluster, subjects);
-        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-        var (spans, causes) = (new List<AvailabilitySpan>(), new Dictionary<string, OutageCause>(StringComparer.Ordinal));
-        while (await reader.ReadAsync(cancellationToken))
-        {
-            spans.Add(new(cluster, reader.GetString(0), reader.GetInt64(1), (ServedState)reader.GetInt32(2),
-                new(reader.GetDateTime(3), TimeSpan.Zero), new(reader.GetDateTime(4), TimeSpan.Zero))
-            {
-                IsOpen = reader.GetBoolean(5),
-                Cause = reader.GetValue(6) is not string text ? null
-                    : causes.GetValueOrDefault(text) ?? (causes[text] = StoredJson.Read<OutageCause>(text)),
-            });
-        }
+    public Task<IReadOnlyList<AvailabilitySpan>> ReadAsync(Guid cluster, string[] subjects, CancellationToken cancellationToken) =>
+        QueryAsync(
+            $"SELECT {Columns} FROM availability_spans WHERE cluster_id = $1 AND subject = ANY($2)", cluster, subjects, cancellationToken);
 
-        return spans;
-    }
+    /// <summary>The outages of all subjects, and the span with which the history of each begins.</summary>
+    public Task<IReadOnlyList<AvailabilitySpan>> OutagesAsync(Guid cluster, CancellationToken cancellationToken) => QueryAsync(
+        $"""
+        SELECT {Columns} FROM availability_spans WHERE cluster_id = $1 AND state = $2 UNION ALL
+        (SELECT DISTINCT ON (subject) {Columns} FROM availability_spans WHERE cluster_id = $1 AND state <> $2 ORDER BY subject, id)
+        """, cluster, (int)ServedState.NotServed, cancellationToken);
 
     /// <summary>Deletes what ended before a time, and the oldest spans of a subject that exceeds its share.</summary>
     public async Task ForgetAsync(DateTimeOffset before, int mostPerSubject, int mostPerCluster, CancellationToken cancellationToken)
@@ -77,5 +72,44 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         await old.ExecuteNonQueryAsync(cancellationToken);
         await using var excess = source.Command(Trim, mostPerSubject, mostPerCluster);
         await excess.ExecuteNonQueryAsync(cancellationToken);
+    }
+
+    /// <summary>The cause, with two more members that 0.4.0 ignores.</summary>
+    private static string? CauseText(AvailabilitySpan span)
+    {
+        if (span.Cause is null)
+            return null;
+        var json = JsonNode.Parse(StoredJson.Write(span.Cause))!;
+        (json["measured"], json["failover"]) = (span.IsMeasured, span.FailoverId);
+        return json.ToJsonString();
+    }
+
+    private static (OutageCause? Cause, bool IsMeasured, long? Failover) ReadCause(string text)
+    {
+        var (cause, json) = (StoredJson.Read<OutageCause>(text), JsonNode.Parse(text)!);
+        return (cause, (bool?)json["measured"] ?? cause.Code == OutageCause.Probe, (long?)json["failover"]);
+    }
+
+    private async Task<IReadOnlyList<AvailabilitySpan>> QueryAsync(
+        string sql, Guid cluster, object filter, CancellationToken cancellationToken)
+    {
+        await using var command = source.Command(sql, cluster, filter);
+        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+        var (spans, causes) = (new List<AvailabilitySpan>(), new Dictionary<string, (OutageCause?, bool, long?)>(StringComparer.Ordinal));
+        while (await reader.ReadAsync(cancellationToken))
+        {
+            var (cause, isMeasured, failover) = reader.GetValue(6) is not string text ? default
+                : causes.TryGetValue(text, out var known) ? known : causes[text] = ReadCause(text);
+            spans.Add(new(cluster, reader.GetString(0), reader.GetInt64(1), (ServedState)reader.GetInt32(2),
+                new(reader.GetDateTime(3), TimeSpan.Zero), new(reader.GetDateTime(4), TimeSpan.Zero))
+            {
+                IsOpen = reader.GetBoolean(5),
+                Cause = cause,
+                IsMeasured = isMeasured,
+                FailoverId = failover,
+            });
+        }
+
+        return spans;
     }
 }

@@ -37,6 +37,10 @@ public sealed record Notice(string Id, string State, string Kind, string Severit
 
     public long? DowntimeMs { get; init; }
 
+    /// <value>Whether a probe measured the downtime of a failover or restart; null for other notices.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? DowntimeMeasured { get; init; }
+
     public required string Link { get; init; }
 
     public string Headline() => string.Create(CultureInfo.InvariantCulture,

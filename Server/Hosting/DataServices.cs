@@ -62,7 +62,7 @@ public static class DataServices
         services.AddSingleton<ClusterTurns>();
         services.AddSingleton<PictureStore>();
         services.AddSingleton<TrafficStore>();
-        services.AddSingleton<AvailabilityStore>();
+        services.AddSingleton<AvailabilityStore>().AddSingleton<PrecedingChanges>();
         services.AddSingleton<FirstStartStore>();
         services.AddSingleton<ClusterKeys>();
         services.AddSingleton<ClusterSigner>();

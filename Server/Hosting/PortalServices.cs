@@ -125,7 +125,7 @@ public static class PortalServices
         services.AddSingleton<TrafficService>();
         services.AddHostedService<TrafficRecorder>();
         services.AddHostedService<TrafficRollup>();
-        services.AddSingleton<AvailabilityService>();
+        services.AddSingleton<AvailabilityService>().AddSingleton<IncidentService>();
         services.AddHostedService<FirstStartRecorder>();
         services.AddHostedService<AvailabilityRecorder>();
     }

@@ -141,7 +141,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     };
 
     /// <summary>Whoever is connected and reports, but is not enrolled as a node.</summary>
-    private List<NodeStatus> Probes() =>
+    internal List<NodeStatus> Probes() =>
     [
         .. Reports.Keys.Where(name => !EnrolledNodes.Contains(name) && IsConnected(name) && Head.Topology.Nodes.All(n => n.Name != name))
             .Order(StringComparer.Ordinal).Take(MostProbes).Select(name => StatusOf(name) with { Enrolled = true }),

@@ -67,6 +67,15 @@ public sealed class LiveCluster : IDisposable
         }
     }
 
+    internal IReadOnlyList<NodeStatus> Probes
+    {
+        get
+        {
+            lock (_gate)
+                return _picture.Probes();
+        }
+    }
+
     public Broadcast<ClusterStatus> Snapshots
     {
         get

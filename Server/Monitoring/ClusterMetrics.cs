@@ -28,6 +28,7 @@ public static class ClusterMetrics
         OfLastFailovers("clusterportal_last_failover_duration_seconds", "From the fault or command until the group ran elsewhere",
             s => FailoverTally.TakeOver(s)!.AtMs),
         OfLastFailovers("clusterportal_last_failover_gap_seconds", "The downtime that a probe measured", s => s.ClientGapMs),
+        OfLastFailovers("clusterportal_last_failover_downtime_seconds", "The measured downtime, or else an estimate", s => s.DowntimeMs),
         OfReadiness("clusterportal_failover_ready", "1 if the cluster would survive the loss of any one node or path",
             r => r.Word == FailoverReadiness.Survives ? 1 : 0),
         OfReadiness("clusterportal_failover_risks", "Single failures that the cluster would not survive",

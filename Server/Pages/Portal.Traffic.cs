@@ -11,7 +11,10 @@ public sealed partial class Portal
 
     public Task<Answer<ClusterAvailability>> Availability(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> subjects,
         DateTimeOffset? at, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Viewer, _ => availability.ReadAsync(cluster, subjects, ClusterAvailability.UsualOutages, at, cancellationToken));
+        AsAsync(Roles.Viewer, _ => availability.ReadAsync(cluster, subjects, limit: 0, at, cancellationToken));
+
+    public Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, _ => incidents.ReadAsync(cluster, query, cancellationToken));
 
     public Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Viewer, async _ => live.Find(cluster) is { } there

@@ -24,13 +24,26 @@ public sealed record ServiceAvailability(
     /// <value>The served share of the served and outage time, rounded down to three decimals; null if it was never seen served.</value>
     public double? Percent =>
         Total.ServedMs == 0 ? null : Math.Floor(100_000.0 * Total.ServedMs / (Total.ServedMs + Total.OutageMs)) / 1_000;
+
+    /// <value>How many of the counted outages are planned moves.</value>
+    public int PlannedCount { get; init; }
 }
 
 /// <summary>How a period was spent. For the rest of it no portal watched, or nothing was meant to run.</summary>
 public sealed record ServedTime(long ServedMs, long OutageMs, long UnverifiedMs);
 
 /// <param name="DurationMs">So far, if it is ongoing.</param>
-public sealed record Outage(DateTimeOffset StartedAt, long DurationMs, bool Ongoing, OutageCause Cause);
+public sealed record Outage(DateTimeOffset StartedAt, long DurationMs, bool Ongoing, OutageCause Cause)
+{
+    /// <value>A probe measured all of its duration. Otherwise that is an estimate.</value>
+    public bool Measured { get; init; }
+
+    /// <value>It is a move or restart that no fault caused, and that took at most a minute.</value>
+    public bool Planned { get; init; }
+
+    /// <value>The last change in the two minutes before it; null if there was none.</value>
+    public PrecedingChange? Change { get; init; }
+}
 
 /// <param name="Code">A problem's code, or <c>failover</c>, or <c>probe</c>.</param>
 /// <param name="Message">In English.</param>

@@ -73,7 +73,7 @@ public static class EventKind
     /// <summary>(group)</summary>
     public const string GroupStarting = "group-starting";
 
-    /// <summary>"Local Resource acquisition completed" (group, tookMs).</summary>
+    /// <summary>"Local Resource acquisition completed" (group, tookMs). The portal adds probedMs if a probe was watching.</summary>
     public const string GroupStarted = "group-started";
 
     /// <summary>(group, reason: ordered, lease-lost, standby, agent-stopping, revision)</summary>

@@ -14,14 +14,14 @@ public sealed record FailoverStory
 
     public string? To { get; init; }
 
-    /// <value>An <see cref="OrderCause"/>, or lease-lost, quorum-lost or restart.</value>
+    /// <value>An <see cref="OrderCause"/>, or lease-lost, quorum-lost, restart or shutdown.</value>
     public required string Cause { get; init; }
 
     public required DateTimeOffset StartedAt { get; init; }
 
     public bool Finished { get; init; }
 
-    /// <value>What a client measured; null when no probe runs or none was lost.</value>
+    /// <value>The gap that a probe measured: 0 if it lost nothing, null if none watched.</value>
     public double? ClientGapMs { get; init; }
 
     /// <value>The measured gap, or without one an estimate from the nodes' events; null: unknown, or the move has not ended.</value>

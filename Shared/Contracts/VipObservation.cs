@@ -31,6 +31,9 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     /// <value>The test was steady, and now keeps missing answers, each time too briefly to fail.</value>
     public bool Lossy { get; init; }
 
+    /// <value>True if a probe asks this VIP at least ten times a second and gets answers, so that it would report a gap.</value>
+    public bool? MeasuresDowntime { get; init; }
+
     /// <value>The node reaches the VIP without a router.</value>
     public bool OnLink { get; init; }
 

@@ -10,15 +10,26 @@ public sealed class ClientPanelTests : Circuit
     [Theory]
     [InlineData("en", "Its client check passes on web1.", "12 min", "Node failure")]
     [InlineData("zh-Hans", "服务正常", "12 分钟", "已从 lvs-master 迁移到 lvs-backup")]
-    public void The_status_shows_what_clients_get_and_lists_each_outage(string culture, string seen, string length, string cause)
+    public void The_status_shows_what_clients_get_and_the_newest_incidents(string culture, string seen, string length, string cause)
     {
         Use(culture);
         var page = Show(SamplesServed.Observed(Samples.Healthy()));
-        page.FindAll(".client button")[^1].Click();
 
         var row = page.FindAll(".client")[^1];
-        Assert.All([seen, "99.972 %", length, cause, "412"], text => Assert.Contains(text, row.TextContent, StringComparison.Ordinal));
+        Assert.All([seen, "99.972 %"], text => Assert.Contains(text, row.TextContent, StringComparison.Ordinal));
+        Assert.All([length, cause, "312"], text => Assert.Contains(text, page.Find("#incidents").TextContent, StringComparison.Ordinal));
         Assert.Equal([48, 44, 2, 2], ((string[])["g", ".up", ".unsure", ".out"]).Select(bar => row.QuerySelectorAll(bar).Length));
+    }
+
+    [Fact]
+    public void Incidents_are_paged_and_planned_moves_are_listed_apart()
+    {
+        var page = Render<Failover>(parameters => parameters.Add(one => one.Cluster, "web-pair"));
+        Assert.Matches("(?s)312 ms, measured.*after revision 2 by ada.*12 min, estimated", page.Find("#incidents").TextContent);
+        page.FindAll("#incidents footer button")[1].Click();
+        Assert.Equal(3, page.FindAll("#incidents tbody tr").Count);
+        page.Find("#incidents [aria-pressed=false]").Click();
+        Assert.Contains("Failback", Assert.Single(page.FindAll("#incidents tbody tr")).TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

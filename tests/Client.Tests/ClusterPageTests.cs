@@ -94,7 +94,7 @@ public sealed class ClusterPageTests : Circuit
     public void A_viewer_has_no_buttons()
     {
         (Portal.User, Portal.Status) = (new PortalUser("li", Roles.Viewer), Samples.Healthy() with { Demonstration = true });
-        Assert.Empty(Visit("groups").FindAll("button:not(.client [aria-expanded], #now [aria-pressed])"));
+        Assert.Empty(Visit("groups").FindAll("button:not(#now [aria-pressed])"));
     }
 
     [Theory]

@@ -53,7 +53,7 @@ public sealed class LiveViewTests : Circuit
     }
 
     [Theory]
-    [InlineData(312.0, "Downtime: 312.0 ms, measured.")]
+    [InlineData(312.0, "Downtime: 312 ms, measured.")]
     [InlineData(null, "Downtime: 2.1 s, estimated.")]
     public void The_result_has_the_cause_the_downtime_and_the_next_step(double? gap, string downtime)
     {

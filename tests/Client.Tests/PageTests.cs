@@ -97,7 +97,7 @@ public sealed class PageTests : Circuit
         var page = Render<Failover>(p => p.Add(f => f.Cluster, "web-pair"));
         Assert.Contains(sentence, page.Markup);
         Assert.Contains("302.4", page.FindAll("td.num").Select(c => c.TextContent));
-        Assert.Equal(10, page.FindAll("svg rect[width='20']").Count);
+        Assert.Equal(8, page.FindAll("#incidents tbody tr").Count);
     }
 
     [Fact]

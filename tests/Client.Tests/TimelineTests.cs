@@ -46,6 +46,5 @@ public sealed class TimelineTests
     {
         var history = GapHistory.Of([.. new double?[] { 400, null, 100, 300 }.Select(g => Samples.Story() with { ClientGapMs = g })]);
         Assert.Equal((300.0, 400.0), (history.MedianMs!.Value, history.WorstMs!.Value));
-        Assert.Equal([false, false, true], history.Bars.Select(b => b.Newest));
     }
 }

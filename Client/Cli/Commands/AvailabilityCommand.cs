@@ -39,11 +39,12 @@ internal static class AvailabilityCommand
             .GroupBy(one => one.Outage, one => one.Subject).OrderByDescending(alike => alike.Key.StartedAt).ToList();
         return
         [
-            .. Table.Of(["KIND", "NAME", "AVAILABILITY", "SERVED", "DOWN", "UNVERIFIED", "OUTAGES"], history.Items.Select(item => new[]
+            .. Table.Of(["KIND", "NAME", "AVAILABILITY", "SERVED", "DOWN", "UNVERIFIED", "OUTAGES", "PLANNED"], history.Items.Select(item => new[]
             {
                 Wording.Of(item.SubjectKind), item.Subject, item.Percent?.ToString("0.###'%'", CultureInfo.InvariantCulture),
                 Wording.Length(item.Total.ServedMs), Wording.Length(item.Total.OutageMs), Wording.Length(item.Total.UnverifiedMs),
-                item.OutageCount.ToString(CultureInfo.InvariantCulture),
+                (item.OutageCount - item.PlannedCount).ToString(CultureInfo.InvariantCulture),
+                item.PlannedCount.ToString(CultureInfo.InvariantCulture),
             })),
             "",
             .. outages.Count == 0 ? ["No outage was recorded."] : Table.Of(["START", "LENGTH", "AFFECTED", "CAUSE"], outages.Select(Row)),
@@ -52,8 +53,14 @@ internal static class AvailabilityCommand
 
     private static string?[] Row(IGrouping<Outage, string> alike) =>
     [
-        Wording.Time(alike.Key.StartedAt), Wording.Length(alike.Key.DurationMs) + (alike.Key.Ongoing ? " so far" : ""),
+        Wording.Time(alike.Key.StartedAt),
+        $"{Wording.Length(alike.Key.DurationMs)}{(alike.Key.Ongoing ? " so far" : "")}, {Wording.Basis(alike.Key.Measured)}",
         string.Join(',', alike.Take(MostNamed)) + (alike.Count() - MostNamed is > 0 and var more ? $",+{more}" : ""),
-        Wording.Cause(alike.Key.Cause),
+        Wording.Cause(alike.Key.Cause) + (alike.Key.Planned ? " (planned)" : "") + alike.Key.Change switch
+        {
+            { Revision: { } revision } change => $" (after revision {revision} by {change.By})",
+            { } change => $" (after \"{change.Action} {change.Target}\" by {change.By})",
+            null => "",
+        },
     ];
 }

@@ -11,7 +11,8 @@ internal static class FailoverView
         failovers.Select(one => new[]
         {
             Wording.Time(one.StartedAt), one.Group, one.From, one.To, one.Cause,
-            !one.Finished ? "unfinished" : one.ClientGapMs is { } ms ? $"{ms:0} ms" : null,
+            !one.Finished ? "unfinished" : (one.DowntimeMs ?? one.ClientGapMs) is not { } ms ? null
+                : $"{Math.Round(ms):0} ms, {Wording.Basis(one.ClientGapMs is not null)}",
         }));
 
     public static IEnumerable<string> Lines(FailoverReadiness readiness)

@@ -38,6 +38,8 @@ internal static class Wording
         return Find(key)!.Replace("{n}", number, StringComparison.Ordinal);
     }
 
+    public static string Basis(bool isMeasured) => isMeasured ? "measured" : "estimated";
+
     public static string Cause(OutageCause cause) =>
         cause.MoveCause is { } word ? $"{Find("Cause_" + word) ?? word}: {cause.Message}" : cause.Message;
 

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Live.Availability;
 
 /// <summary>Reads the availability and the outages of a cluster's groups and virtual services.</summary>
-public sealed class AvailabilityService(AvailabilityStore store, LiveClusters live, TimeProvider time)
+public sealed class AvailabilityService(AvailabilityStore store, PrecedingChanges changes, LiveClusters live, TimeProvider time)
 {
     /// <param name="only">Empty: all of the topology.</param>
     /// <param name="limit">Of each one's outages.</param>
@@ -32,20 +32,32 @@ public sealed class AvailabilityService(AvailabilityStore store, LiveClusters li
         }
 
         var (subjects, now) = (only.Count > 0 ? only : SubjectsOf(head.Topology), time.GetUtcNow());
-        var from = now.AddDays(-ClusterAvailability.Days);
-        var range = new TimeRange(from, at < from ? from : at < now ? at.Value.ToUniversalTime() : now);
-        var down = ClusterView.Of(there.Snapshots.Now, now).Clients.Where(one => one.State == ServedState.NotServed)
-            .Select(one => one.Subject).ToHashSet();
+        var (range, down) = (Until(at, now), Down(there, now));
         var spans = (await store.ReadAsync(head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], cancellationToken))
             .ToLookup(span => span.Subject, StringComparer.Ordinal);
-        return Answers.Ok(new ClusterAvailability(range.From, range.To, [.. subjects
-            .Select(one => AvailabilitySum.Of(one, [.. spans[AvailabilitySpan.SubjectOf(one)]], range, down.Contains(one)))
-            .Select(sum => sum with { Outages = [.. sum.Outages.Take(limit).Select(WithoutSecrets)] })]));
+        var sums = subjects.Select(one => AvailabilitySum.Of(one, [.. spans[AvailabilitySpan.SubjectOf(one)]], range, down.Contains(one)))
+            .ToList();
+        var preceding = await changes.BeforeAsync(
+            head.Id, sums.SelectMany(sum => sum.Outages.Take(limit)).Select(outage => outage.StartedAt), cancellationToken);
+        return Answers.Ok(new ClusterAvailability(range.From, range.To,
+            sums.ConvertAll(sum => sum with { Outages = [.. sum.Outages.Take(limit).Select(Shown)] })));
 
-        // A later revision may have marked more as secret.
-        Outage WithoutSecrets(Outage outage) =>
-            outage with { Cause = outage.Cause with { Message = there.Redactor.Clean(outage.Cause.Message) } };
+        Outage Shown(Outage outage) =>
+            outage with { Cause = WithoutSecrets(outage.Cause, there), Change = preceding.GetValueOrDefault(outage.StartedAt) };
     }
+
+    internal static TimeRange Until(DateTimeOffset? at, DateTimeOffset now)
+    {
+        var from = now.AddDays(-ClusterAvailability.Days);
+        return new(from, at < from ? from : at < now ? at.Value.ToUniversalTime() : now);
+    }
+
+    internal static HashSet<(SubjectKind Kind, string Name)> Down(LiveCluster cluster, DateTimeOffset now) =>
+        [.. ClusterView.Of(cluster.Snapshots.Now, now).Clients.Where(one => one.State == ServedState.NotServed).Select(one => one.Subject)];
+
+    /// <summary>A later revision may have marked more as secret.</summary>
+    internal static OutageCause WithoutSecrets(OutageCause cause, LiveCluster cluster) =>
+        cause with { Message = cluster.Redactor.Clean(cause.Message) };
 
     private static List<(SubjectKind Kind, string Name)> SubjectsOf(ClusterTopology topology) =>
     [

@@ -9,9 +9,6 @@ namespace ClusterPortal.Server.Live.Availability;
 /// <summary>The outages of one cluster that may be too short for a status to show: the downtime of moves, and the gaps of probes.</summary>
 internal sealed class EventGaps
 {
-    /// <summary>Events do not tell a slow move from a group that was disabled for a while. The status does.</summary>
-    private const double LongestPlannedMs = 10_000;
-
     /// <summary>The other nodes' events about a move arrive within this time.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(3);
 
@@ -41,41 +38,48 @@ internal sealed class EventGaps
 
     private static List<AvailabilitySpan> Of(List<ClusterEvent> ends, IReadOnlyList<ClusterEvent> history, ClusterStatus status)
     {
-        var (starts, spans) = (ends.FindAll(e => e.Kind == EventKind.GroupStarted), new List<AvailabilitySpan>());
+        var starts = ends.FindAll(e => e.Kind == EventKind.GroupStarted);
         var topology = EnabledResources.Of(status.Topology);
+        List<(ClusterEvent Gap, IEnumerable<AvailabilitySpan> Spans)> probed = [];
         foreach (var gap in ends.Where(e => e.Kind == EventKind.ClientGapEnded))
         {
             if (!Uri.TryCreate(gap.Said("target"), UriKind.Absolute, out var target) || gap.Number("gapMs") is not { } ms
                 || topology.Groups.FirstOrDefault(g => Vips(g).Contains(target.IdnHost, StringComparer.Ordinal)) is not { } group)
                 continue;
             var start = history.LastOrDefault(e => e.Is(EventKind.GroupStarted, "group", group.Name) && !group.OnEveryMember
-                && e.Order <= gap.Order && e.Order >= gap.Order - (ms * 1_000));
+                && e.Order <= gap.Order && e.Order >= gap.Order - ((ms + Scene.LaterMs) * 1_000));
             if (start is not null)
-            {
-                starts.Add(start); // it is the downtime of that move
-                continue;
-            }
-
+                starts.Add(start);
+            if (start?.Order >= gap.Order - (ms * 1_000))
+                continue; // it is the downtime of that move
             var service = Services(topology, group).FirstOrDefault(s => s.Address == target.IdnHost && s.Port == target.Port);
             var cause = new OutageCause(OutageCause.Probe, Sentence.Text($"The probe {gap.Node} got no answer from {target.Authority}."));
-            spans.AddRange(Spans(status, gap, gap, ms, cause,
-                [service is null ? (SubjectKind.Group, group.Name) : (SubjectKind.Service, service.Name)]));
+            probed.Add((gap, Spans(status, gap, gap, ms, cause,
+                [service is null ? (SubjectKind.Group, group.Name) : (SubjectKind.Service, service.Name)])));
         }
 
-        return [.. spans, .. Arrival.Of(starts, history, status.Topology).SelectMany(arrival => Of(arrival, status, topology))];
+        var arrivals = Arrival.Of(starts, history, status.Topology).ToList();
+        return
+        [
+            .. probed.Where(one => !arrivals.Exists(arrival => arrival.GapEnded?.Id == one.Gap.Id))
+                .SelectMany(one => one.Spans, (_, span) => span with { IsMeasured = true }),
+            .. arrivals.SelectMany(arrival => Of(arrival, status, topology)),
+        ];
     }
 
     private static IEnumerable<AvailabilitySpan> Of(Arrival arrival, ClusterStatus status, ClusterTopology topology)
     {
         var (story, group) = (arrival.Story, topology.Groups.First(g => g.Name == arrival.Story.Group));
-        if (arrival.DowntimeMs is not { } ms || story.Cause == OrderCause.FirstStart
-            || (ms > LongestPlannedMs && (story.Cause == OrderCause.Topology || (!arrival.IsFault && story.From == story.To))))
+        var ms = story.DowntimeMs ?? 0;
+        if (story.Cause == OrderCause.FirstStart || Downtime.MayBeOnPurpose(story.Cause, story.From == story.To, ms))
             return [];
-        var said = story.From is null || story.From == story.To ? (Sentence)$"Group {group.Name} started again on {story.To}."
+        var said = story.From is null || story.From == story.To || story.Cause == Trouble.Shutdown
+            ? (Sentence)$"Group {group.Name} started again on {story.To}."
             : $"Group {group.Name} moved from {story.From} to {story.To}.";
         var cause = new OutageCause(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
         return Spans(status, arrival.Started, arrival.GapEnded ?? arrival.Started, ms, cause,
-            [(SubjectKind.Group, group.Name), .. Services(topology, group).Select(service => (SubjectKind.Service, service.Name))]);
+            [(SubjectKind.Group, group.Name), .. Services(topology, group).Select(service => (SubjectKind.Service, service.Name))])
+            .Select(span => span with { IsMeasured = story.ClientGapMs is not null, FailoverId = story.Id });
     }
 
     /// <param name="source">Identifies the gap, and has the clock that dates it.</param>
@@ -86,10 +90,10 @@ internal sealed class EventGaps
         var behind = (node?.CountersAt ?? node?.ReportedAt) - node?.Report?.At is { } skew && skew.Duration() > LeastSkew ? skew : default;
         var agoMs = (status.At - source.At - behind).TotalMilliseconds - (((double)end.Order - source.Order) / 1_000);
         var keptMs = TimeSpan.FromDays(ClusterAvailability.Days).TotalMilliseconds;
-        if (ms is not > 0 || agoMs > keptMs || source.Order <= 0)
+        if (ms is not >= 0 || agoMs > keptMs || source.Order <= 0)
             return [];
         var to = status.At.AddMilliseconds(-Math.Max(0, agoMs));
-        var from = to.AddMilliseconds(-Math.Min(ms, keptMs));
+        var from = to.AddMilliseconds(-Math.Round(Math.Min(ms, keptMs)));
         return subjects.Select(AvailabilitySpan.SubjectOf).Select(subject =>
             new AvailabilitySpan(status.Cluster.Id, subject, -source.Order, ServedState.NotServed, from, to) { Cause = cause });
     }

@@ -43,7 +43,7 @@ public static class FailoverStories
 
     internal static FailoverStory Tell(Scene scene, long now)
     {
-        var phases = Phases.Of(scene);
+        var (phases, measured) = (Phases.Of(scene), Downtime.Measured(scene));
         return new()
         {
             Id = scene.First.Id,
@@ -55,7 +55,8 @@ public static class FailoverStories
             Cause = scene.Trouble.Cause,
             StartedAt = scene.First.At - TimeSpan.FromMilliseconds(scene.SilentBeforeMs),
             Finished = IsFinished(scene, phases, now),
-            ClientGapMs = scene.GapEnded?.Number("gapMs"),
+            ClientGapMs = measured,
+            DowntimeMs = measured ?? Downtime.Estimated(scene),
             Phases = phases,
             Lanes = Lanes.Of(scene),
         };

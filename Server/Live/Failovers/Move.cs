@@ -42,6 +42,8 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
             moves.Add(open);
         else
             moves.Add(new(floor, history.Count, null, owner, To: null));
+        if (moves[0] is { From: null, To: not null } first)
+            moves[0] = first with { From = FormerOwner(group, [.. history.Take(first.Begin)]) };
         return moves;
 
         // A start that came to nothing, because another node began.
@@ -52,5 +54,16 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
             moves.Add(open);
             (owner, floor, open) = (open.To, open.Begin + 1, null);
         }
+    }
+
+    /// <summary>For a group that has run for so long that its previous start is no longer in the history.</summary>
+    private static string? FormerOwner(string group, ClusterEvent[] before)
+    {
+        if (Array.FindLast(before, e => e.Is(EventKind.GroupStopping, "group", group)) is { } stop)
+            return stop.Node;
+        var order = Array.FindLast(before, e => e.Is(EventKind.OrderGiven, "group", group));
+        var dead = before.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp && e.Node == order?.Node)
+            .GroupBy(e => e.Said("peer"), StringComparer.Ordinal).Where(peer => peer.Last().Kind == EventKind.NodeDead).ToList();
+        return order?.Said("cause") != OrderCause.FirstStart && dead is [var only] ? only.Key : null;
     }
 }

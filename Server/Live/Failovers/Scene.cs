@@ -11,9 +11,11 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
     private const double EarlierMs = 5_000;
 
     /// <summary>A probe notices a loss only after its timeout, and its clock is not a node's.</summary>
-    private const double LaterMs = 2_000;
+    public const double LaterMs = 2_000;
 
     public ClusterEvent First => History[Trouble.At];
+
+    public ClusterEvent? Started => Move.Started is { } at ? History[at] : null;
 
     public required Presence Presence { get; init; }
 
@@ -69,9 +71,13 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
             events.Exists(e => BareAddress.Of(e.Said("address") ?? "") == address);
     }
 
-    /// <summary>Nothing was served before a first start, and a probe of another group's VIP says nothing about this one.</summary>
+    /// <summary>
+    /// Nothing was served before a first start. A probe that started meanwhile has missed the beginning, and one of another group's VIP
+    /// says nothing about this one.
+    /// </summary>
     private bool IsOwnGap(ClusterEvent gap, double beganMs) => Trouble.Cause != OrderCause.FirstStart
         && beganMs > -EarlierMs && !(Move.Started is { } started && beganMs > Ms(History[started]) + LaterMs)
+        && !Since.Any(e => e.Kind == EventKind.AgentStarted && e.Node == gap.Node && e.Order < gap.Order)
         && !(Uri.TryCreate(gap.Said("target"), UriKind.Absolute, out var target) && Topology.Groups.Any(other => other.Name != Group.Name
             && other.Resources.OfType<IpResource>().Any(vip => BareAddress.Of(vip.Address) == target.IdnHost)));
 

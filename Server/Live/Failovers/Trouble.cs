@@ -9,6 +9,9 @@ namespace ClusterPortal.Server.Live.Failovers;
 /// <param name="At">Index into the history.</param>
 internal sealed record Trouble(string Cause, int At)
 {
+    /// <summary>The owner was shut down, and so was the node that runs the group next.</summary>
+    public const string Shutdown = "shutdown";
+
     /// <summary>One heartbeat that is late makes no story; two do.</summary>
     private const int MissedInARow = 2;
 
@@ -38,6 +41,9 @@ internal sealed record Trouble(string Cause, int At)
             _ => null,
         };
 
+        if (ShutDown(group, move, history) is { } off)
+            return off;
+
         // A dying node can still report a failure, such as the loss of a link. The move then waited for its death, not for that.
         if (history.Take(before).Any(e => e.Is(EventKind.OrderGiven, "group", group) && e.Said("cause") == OrderCause.NodeLost)
             && (Sign(OrderCause.NodeLost) ?? Rebooted(group, from, before, history, Counts)) is { } dead)
@@ -50,6 +56,18 @@ internal sealed record Trouble(string Cause, int At)
             ?? Rebooted(group, from, before, history, Counts)
             ?? Planned(group, move, before, history, topology)
             ?? (move.To is not null ? Unexplained(move) : Silent(from, before, history, Counts, topology, now));
+    }
+
+    /// <summary>From the group's stop, if the next owner's agent started only after the former one's had stopped.</summary>
+    private static Trouble? ShutDown(string group, Move move, IReadOnlyList<ClusterEvent> history)
+    {
+        var range = move.Floor..(move.Started ?? move.Begin);
+        var stop = First(Shutdown, range, history, e => e.Node == move.From && e.Is(EventKind.GroupStopping, "group", group));
+        if (stop is null || Ordered(group, move.From, range, history)?.Cause is OrderCause.Topology or OrderCause.ResourceFailed)
+            return null;
+        var after = history.Take(stop.At..range.End).SkipWhile(e => e.Node != move.From
+            || !(e.Said("reason") == "agent-stopping" || (e.Kind == EventKind.AgentStopped && e.Said("reason") != "replaced")));
+        return after.Any(e => e.Kind == EventKind.AgentStarted && e.Node == move.To) ? stop : null;
     }
 
     private static bool IsAction(ClusterEvent e, string verb) => e.Is(EventKind.OperatorAction, "verb", verb);

@@ -81,6 +81,9 @@ public sealed class FakePortal : IPortal
         DateTimeOffset? at, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(SamplesServed.History(subjects, at ?? Now)));
 
+    public Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Answers.Ok(cluster == "fresh" ? new([], null, 0, 0) : SamplesServed.Incidents(query, query.At ?? Now)));
+
     public Task<Answer<TrafficHistory>> Traffic(
         string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(Recorded?.Invoke(hours) ?? TrafficSamples.History(at ?? Now, hours, realServer)));

@@ -193,6 +193,7 @@ public static class Samples
             StartedAt = Now.AddSeconds(-41),
             Finished = true,
             ClientGapMs = 312,
+            DowntimeMs = 312,
             Phases =
             [
                 new FailoverPhase("detect", events[3], ["lvs-backup", "web1", "web2"], 302.4, 302.4),

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Tests.Fakes;
@@ -25,6 +26,28 @@ public static class SamplesServed
     /// <summary>An hour without data, an unverified one and a failover; for a service also twelve minutes without real servers.</summary>
     public static ClusterAvailability History(IEnumerable<(SubjectKind Kind, string Name)> subjects, DateTimeOffset now) =>
         new(now.AddDays(-ClusterAvailability.Days), now, [.. subjects.Select(subject => Of(subject.Kind, subject.Name, now))]);
+
+    /// <summary>The sample's failover, a bad revision, earlier failovers, and one planned move.</summary>
+    public static IncidentPage Incidents(IncidentQuery query, DateTimeOffset now)
+    {
+        var causes = Of(SubjectKind.Service, "http", now).Outages.Select(outage => outage.Cause).ToList();
+        var failover = Ended(1, 312, causes[0]) with { Measured = true, FailoverId = Samples.Story().Id };
+        List<Incident> all = query.Planned == true ? [Ended(30, 5, causes[0] with { MoveCause = OrderCause.Failback })] :
+        [
+            failover,
+            Ended(420, 720_000, causes[1]) with { Gaps = 3, Change = new(now.AddHours(-7), "ada", 2, null, null) },
+            .. Enumerable.Range(1, 9).Select(day => Ended(day * 1_440, 2_100, causes[0]) with
+            {
+                FailoverId = 100 - day,
+                Change = day == 1 ? new(now.AddDays(-1), "ada", null, OperationKind.Fence, "lvs-master") : null,
+            }),
+        ];
+        var end = int.Parse(query.Cursor ?? "0", CultureInfo.InvariantCulture) + query.Limit;
+        return new([.. all.Take((end - query.Limit)..end)], end < all.Count ? end.ToString(CultureInfo.InvariantCulture) : null, 11, 1);
+
+        Incident Ended(int minutesAgo, long ms, OutageCause cause) =>
+            new(now.AddMinutes(-minutesAgo), cause) { EndedAt = now.AddMinutes(-minutesAgo).AddMilliseconds(ms), DowntimeMs = ms };
+    }
 
     private static ServiceAvailability Of(SubjectKind kind, string name, DateTimeOffset now)
     {

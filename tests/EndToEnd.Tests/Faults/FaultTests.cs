@@ -166,7 +166,7 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
             () => {
               const ends = new Map([...document.querySelectorAll('.timeline rect title')].map(title => title.textContent.split(': ')));
               const silent = [...ends].filter(([, state]) => state.startsWith('no heartbeats')).map(([lane]) => lane).sort();
-              return `to ${document.querySelector('section:has(> #last) td:nth-child(3)')?.textContent}, silent: ${silent.join(' ')}`;
+              return `to ${document.querySelector('#story-to')?.textContent}, silent: ${silent.join(' ')}`;
             }
             """;
         await Page.Locator("nav [data-key=f]").ClickAsync();

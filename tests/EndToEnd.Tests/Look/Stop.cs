@@ -13,7 +13,6 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("overview", "/"),
         new("overview-past", "/?at=2026-11-21T14:03:48Z"),
         new("map", Pair + "map"),
-        new("outages", Pair + "map", OpenOutagesAsync),
         new("map-split", "/clusters/split/map"),
         new("map-new", "/clusters/fresh/map", page => page.Locator(".enrol button").First.ClickAsync()),
         new("map-large", "/clusters/large/map"),
@@ -102,12 +101,6 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
             return;
         await page.Locator("dialog[open] button.primary").ClickAsync();
         await page.Locator("#plan").WaitForAsync();
-    }
-
-    private static async Task OpenOutagesAsync(IPage page)
-    {
-        await page.Locator("#clients button[aria-expanded]").Last.ClickAsync();
-        await page.Locator("#clients table").WaitForAsync();
     }
 
     private static async Task CompareAsync(IPage page)

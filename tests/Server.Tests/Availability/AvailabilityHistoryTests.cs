@@ -75,6 +75,38 @@ public sealed class AvailabilityHistoryTests(PortalFixture portal)
         Assert.Equal(HttpStatusCode.BadRequest, (await admin.GetAsync($"/api/v1/clusters/{_name}/availability?limit=-1")).StatusCode);
     }
 
+    [Fact]
+    public async Task Incidents_are_paged_and_name_the_preceding_change()
+    {
+        await portal.CreateAsync(Samples.Topology(_name));
+        var (store, now) = (portal.Services.GetRequiredService<AvailabilityStore>(), DateTimeOffset.UtcNow);
+        var id = portal.Live.Find(_name)!.Head.Id;
+        var gaps = Enumerable.Range(1, 25).Select(hours => now.AddHours(-hours)).Select((at, i) =>
+            new AvailabilitySpan(id, "group:vip", -1 - i, ServedState.NotServed, at, at.AddSeconds(2))
+            {
+                Cause = new(OutageCause.Failover, "moved") { MoveCause = i == 24 ? OrderCause.Failback : OrderCause.NodeLost },
+            }).ToList();
+        await store.SaveAsync([new(id, "group:vip", 1, ServedState.Served, now.AddDays(-2), now), .. gaps], default);
+        await store.SaveAsync([gaps[0] with { To = gaps[0].From.AddSeconds(1), IsMeasured = true, FailoverId = 7 }], default);
+        await portal.SqlAsync($$"""
+            CREATE TEMP TABLE second AS SELECT * FROM revisions WHERE cluster_id = '{{id}}';
+            UPDATE second SET number = 2, at = '{{gaps[0].From.AddSeconds(-9):O}}';
+            INSERT INTO revisions SELECT * FROM second;
+            INSERT INTO events (cluster_id, node, "order", at, kind, severity, data) VALUES ('{{id}}', 'portal',
+              {{Microseconds.Since1970(gaps[1].From)}}, '{{gaps[1].From:O}}', 'operator-action', 0, '{"verb": "fence", "by": "ada"}')
+            """);
+
+        using var admin = portal.Admin();
+        var path = $"/api/v1/clusters/{_name}/incidents?planned=false";
+        var first = (await admin.GetFromJsonAsync<IncidentPage>(path))!;
+        Assert.Equal((20, 24, 1), (first.Incidents.Count, first.UnplannedCount, first.PlannedCount));
+        Assert.True(first.Incidents[0] is { DowntimeMs: 1_000, Measured: true, FailoverId: 7, Change.Revision: 2 });
+        Assert.True(first.Incidents is [_, { Measured: false, Change: { Action: "fence", By: "ada" } }, { Change: null }, ..]);
+        Assert.True(await admin.GetFromJsonAsync<IncidentPage>($"{path}&cursor={first.Cursor}") is { Incidents.Count: 4, Cursor: null });
+        Assert.Equal(first.Incidents[0].Change, (await ReadAsync(portal)).Outages[0].Change);
+        Assert.Equal(HttpStatusCode.BadRequest, (await admin.GetAsync(path + "&cursor=x")).StatusCode);
+    }
+
     private Task UntilAsync(Func<ServiceAvailability, bool> isSo) =>
         Wait.UntilAsync(async () => isSo(await ReadAsync(portal)), "the history shows it");
 

@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Live.Availability;
+using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -134,6 +135,99 @@ public sealed class AvailabilityMeterTests
         Play(Served, 180);
         Assert.Equal((2, 6), (_stored.Count, _writes));
     }
+
+    [Fact]
+    public void A_power_loss_without_a_probe_has_one_estimate_although_the_status_lags()
+    {
+        RunOn("lb1");
+        Play(Waiting.Without("lb1", "web1"), 3);
+        Happen(-1_600, "lb2", EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Happen(-1_500, "lb2", EventKind.GroupStarted, ("group", "vip"));
+        AssertOneRecord("node-dead", 2_100, measured: false);
+    }
+
+    [Theory]
+    [InlineData("vip", 60_000, 0, true)]
+    [InlineData("mail", 60_000, 0, false)]
+    [InlineData("vip", 1_000, 0, false)]
+    [InlineData("vip", 60_000, 2, false)]
+    public void A_paused_agent_costs_nothing_if_a_probe_watched_all_of_it(string probed, long uptimeMs, int silentSeconds, bool measured)
+    {
+        RunOn("lb1");
+        var seen = new VipObservation(probed, ClientTest.Check, ObservationState.Answered) { MeasuresDowntime = true };
+        var report = Served.Nodes[0].Report! with { UptimeMs = uptimeMs, Observations = [seen] };
+        var data = new Dictionary<string, string>(StringComparer.Ordinal) { ["group"] = "vip" };
+        var started = ProbeWitness.Note(new() { Sequence = 1, Order = 1, At = _now, Kind = EventKind.GroupStarted, Data = data },
+            [new() { Name = "client", ReportedAt = _now.AddSeconds(-silentSeconds), Report = report }], TimeSpan.Zero);
+        Happen(-100, "lb2", EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Happen(0, "lb2", started.Kind, [.. started.Data.Select(one => (one.Key, one.Value))]);
+        AssertOneRecord("node-dead", measured ? 0 : 2_100, measured);
+    }
+
+    [Theory]
+    [InlineData("lb1", 2_100)]
+    [InlineData("lb2", 90)]
+    public void A_cluster_that_was_off_with_its_portal_and_probe_was_down_all_that_time_and_nobody_moved_it(string owner, int seconds)
+    {
+        RunOn(owner);
+        Happen(0, owner, EventKind.GroupStopping, ("group", "vip"), ("reason", "agent-stopping"));
+        _now += TimeSpan.FromSeconds(seconds - 27);
+        Array.ForEach(["lb1", "lb2", "client"], node => Happen(0, node, EventKind.AgentStarted));
+        Play(Stopped, 27);
+        Happen(-59, "lb2", EventKind.OrderGiven, ("group", "vip"), ("reason", "start"), ("cause", OrderCause.FirstStart));
+        Happen(0, "lb2", EventKind.GroupStarted, ("group", "vip"));
+        Happen(700, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "720"));
+        AssertOneRecord("shutdown", seconds * 1_000, measured: false);
+    }
+
+    [Fact]
+    public void Two_overloaded_minutes_are_one_incident_and_a_failback_is_counted_apart()
+    {
+        RunOn("lb2");
+        for (var gap = 0; gap < 70; gap++)
+        {
+            Happen(0, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "200"));
+            Play(Served, 2);
+        }
+
+        Happen(-5, "lb2", EventKind.OrderGiven, ("group", "vip"), ("reason", "stop"), ("cause", OrderCause.Failback));
+        Happen(-5, "lb2", EventKind.GroupStopping, ("group", "vip"));
+        Happen(0, "lb1", EventKind.GroupStarted, ("group", "vip"));
+        Play(Served, 5);
+        Assert.Equal([(true, 1, 5L), (false, 70, 14_000L)], Listed().Select(one => (one.Planned, one.Gaps, one.DowntimeMs ?? 0)));
+        Assert.Equal((2, 1), (Sum(Http).OutageCount, Sum(Http).PlannedCount));
+    }
+
+    [Fact]
+    public void A_service_that_is_down_for_long_hides_no_failover()
+    {
+        RunOn("lb1");
+        var dead = Served.With("lb1", r => r.Directing(Served.Topology.VirtualServices[0], "192.0.2.21:80", "192.0.2.22:80"));
+        Play(dead, 60);
+        Happen(-100, "lb2", EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Happen(0, "lb2", EventKind.GroupStarted, ("group", "vip"));
+        Play(dead, 60);
+        Assert.Equal([OutageCause.Failover, ProblemCode.ServiceDead], Listed().Select(one => one.Cause.Code));
+    }
+
+    private void RunOn(string node)
+    {
+        Happen(0, node, EventKind.GroupStarted, ("group", "vip"));
+        Play(Served, 10);
+    }
+
+    private void AssertOneRecord(string cause, long ms, bool measured)
+    {
+        Play(Served, 10);
+        var (story, incident) = (FailoverStories.Tell(_events, Served.Topology, Microseconds.Since1970(_now))[0], Assert.Single(Listed()));
+        Assert.Equal((cause, ms, measured), (story.Cause, (long)story.DowntimeMs!, story.ClientGapMs is not null));
+        Assert.Equal((cause, ms, measured), (incident.Cause.MoveCause!, incident.DowntimeMs!.Value, incident.Measured));
+        Assert.Equal((story.Id, "vip", "http"), (incident.FailoverId!.Value, incident.Groups.Single(), incident.Services.Single()));
+        Assert.All([Sum(Vip), Sum(Http)], sum => Assert.Equal((ms, ms), (sum.Total.OutageMs, sum.Outages.Sum(one => one.DurationMs))));
+    }
+
+    private List<Incident> Listed() => Incidents.Shared(_stored.Values.GroupBy(span => span.KindAndName)
+        .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], new(_now.AddDays(-30), _now), isDown: false), _now)));
 
     private void Store(AvailabilitySpan span) => (_stored[(span.Subject, span.Id)], _writes) = (span, _writes + 1);
 

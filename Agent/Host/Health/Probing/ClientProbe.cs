@@ -61,16 +61,19 @@ public sealed class ClientProbe : IDisposable
             _requests.Dispose();
     }
 
-    /// <summary>Adds the share of failed requests to the result of the target's client check, unless that check fails outright.</summary>
-    internal IReadOnlyList<VipObservation> AddLoss(IReadOnlyList<VipObservation> results)
+    /// <summary>Adds what it measures to the result of the target's client check, unless that check fails outright.</summary>
+    internal IReadOnlyList<VipObservation> AddLoss(IReadOnlyList<VipObservation> results) => [.. results.Select(one =>
+        one is { Test: ClientTest.Check, State: ObservationState.Answered or ObservationState.Pending } && one.Port == _endpoint.Port
+        && one.Addresses.Any(vip => IPAddress.Parse(vip).Equals(_endpoint.Address)) ? AddLoss(one) : one)];
+
+    private VipObservation AddLoss(VipObservation result)
     {
+        if (Watch is { Answered: > 0, InGap: false } && _interval <= ShortestPatience)
+            result = result with { MeasuresDowntime = true };
         if (_share.Read() is not { } percent)
-            return results;
+            return result;
         var detail = Sentence.Text($"{percent}% of its requests fail or take more than {(int)Patience.TotalMilliseconds} ms");
-        return [.. results.Select(one =>
-            one is { Test: ClientTest.Check, State: ObservationState.Answered or ObservationState.Pending } && one.Port == _endpoint.Port
-            && one.Addresses.Any(vip => IPAddress.Parse(vip).Equals(_endpoint.Address))
-                ? one with { State = ObservationState.Answered, Lossy = true, Detail = detail } : one)];
+        return result with { State = ObservationState.Answered, Lossy = true, Detail = detail };
     }
 
     private void Run()

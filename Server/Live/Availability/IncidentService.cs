@@ -1,0 +1,59 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Live.Availability;
+
+/// <summary>Reads a cluster's incidents in pages.</summary>
+public sealed class IncidentService(AvailabilityStore store, PrecedingChanges changes, LiveClusters live, TimeProvider time)
+{
+    /// <summary>After a failover all open pages ask the same at once.</summary>
+    private static readonly TimeSpan SharedFor = TimeSpan.FromSeconds(1);
+
+    private readonly ConditionalWeakTable<LiveCluster, Reading> _last = [];
+    private readonly Lock _gate = new();
+
+    public async Task<Answer<IncidentPage>> ReadAsync(string cluster, IncidentQuery query, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        if (live.Find(cluster) is not { } there)
+            return Answers.NoCluster<IncidentPage>(cluster);
+        if (query.Limit is < 1 or > IncidentQuery.MostLimit)
+            return Answers.Invalid<IncidentPage>("/limit", "out-of-range", $"limit must be from 1 to {IncidentQuery.MostLimit} incidents.");
+        var before = long.MaxValue;
+        if (query.Cursor is { Length: > 0 } cursor && !long.TryParse(cursor, CultureInfo.InvariantCulture, out before))
+            return Answers.Invalid<IncidentPage>("/cursor", "out-of-range", $"cursor must come from the previous page of incidents.");
+        Reading? reading;
+        lock (_gate)
+        {
+            if (!_last.TryGetValue(there, out reading) || reading.Query != query || time.GetElapsedTime(reading.At) > SharedFor)
+                _last.AddOrUpdate(there, reading = new(query, time.GetTimestamp(), PageAsync(there, query, before)));
+        }
+
+        return Answers.Ok(await reading.Page.WaitAsync(cancellationToken));
+    }
+
+    private async Task<IncidentPage> PageAsync(LiveCluster cluster, IncidentQuery query, long before)
+    {
+        var spans = await store.OutagesAsync(cluster.Head.Id, CancellationToken.None);
+        var now = time.GetUtcNow();
+        var (range, down) = (AvailabilityService.Until(query.At, now), AvailabilityService.Down(cluster, now));
+        var all = Incidents.Shared(spans.GroupBy(span => span.KindAndName)
+            .Where(own => string.IsNullOrEmpty(query.Subject) || own.Key.Name == query.Subject)
+            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), range.To)));
+        var rest = all.FindAll(one => one.Planned == (query.Planned ?? one.Planned) && Incidents.Place(one) < before);
+        var page = rest.Take(query.Limit).ToList();
+        var preceding = await changes.BeforeAsync(cluster.Head.Id, page.Select(one => one.StartedAt), CancellationToken.None);
+        return new(
+            page.ConvertAll(one => one with
+            {
+                Cause = AvailabilityService.WithoutSecrets(one.Cause, cluster),
+                Change = preceding.GetValueOrDefault(one.StartedAt),
+            }),
+            rest.Count > page.Count ? Incidents.Place(page[^1]).ToString(CultureInfo.InvariantCulture) : null,
+            all.Count(one => !one.Planned), all.Count(one => one.Planned));
+    }
+
+    private sealed record Reading(IncidentQuery Query, long At, Task<IncidentPage> Page);
+}

@@ -1,0 +1,102 @@
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Live.Availability;
+
+/// <summary>Joins gaps into incidents: first those of each group or service, then the incidents that several of them share.</summary>
+internal static class Incidents
+{
+    private static readonly TimeSpan Neighbouring = TimeSpan.FromSeconds(30);
+
+    /// <summary>A move that keeps clients waiting for longer has not gone as planned.</summary>
+    private static readonly TimeSpan LongestPlanned = TimeSpan.FromMinutes(1);
+
+    /// <summary>Those of one subject, newest first.</summary>
+    /// <param name="spans">See <see cref="CountedSpans"/>.</param>
+    public static List<Incident> Of((SubjectKind Kind, string Name) subject, IEnumerable<AvailabilitySpan> spans, DateTimeOffset now)
+    {
+        var gaps = SpanRun.Of(spans.Where(span => span.State == ServedState.NotServed)).ToLookup(IsPlanned);
+        List<List<SpanRun>> joined = [];
+        foreach (var gap in gaps[false])
+        {
+            if (joined.Count == 0 || gap.From - joined[^1][^1].To >= Neighbouring)
+                joined.Add([]);
+            joined[^1].Add(gap);
+        }
+
+        return [.. joined.Concat(gaps[true].Select(move => new List<SpanRun> { move }))
+            .Select(together => Describe(subject, together, now)).OrderByDescending(incident => incident.StartedAt)];
+    }
+
+    /// <summary>Newest first. Overlapping is not enough, or a service that is down for days would hide all else.</summary>
+    public static List<Incident> Shared(IEnumerable<Incident> ofSubjects)
+    {
+        List<List<Incident>> all = [];
+        foreach (var alike in ofSubjects.OrderBy(one => one.StartedAt).GroupBy(one => one.Planned))
+        {
+            var ofFailover = new Dictionary<long, List<Incident>>();
+            List<Incident>? last = null;
+            foreach (var one in alike)
+            {
+                var shared = one.FailoverId is { } known ? ofFailover.GetValueOrDefault(known) : null;
+                shared ??= last is not null && BeganTogether(last[0], one) ? last : null;
+                if (shared is null)
+                    all.Add(last = shared = []);
+                shared.Add(one);
+                if (one.FailoverId is { } id)
+                    ofFailover[id] = shared;
+            }
+        }
+
+        return [.. all.Select(Merge).OrderByDescending(Place)];
+    }
+
+    /// <summary>Its place in the list, for a cursor. Only a planned and an unplanned one can begin at the same time.</summary>
+    public static long Place(Incident incident) => (Microseconds.Since1970(incident.StartedAt) * 2) + (incident.Planned ? 1 : 0);
+
+    private static bool BeganTogether(Incident first, Incident next) =>
+        next.StartedAt - first.StartedAt < (first.Planned ? CountedSpans.Blur : Neighbouring)
+        && !(next.StartedAt - first.EndedAt > CountedSpans.Blur)
+        && !(first.Groups.SequenceEqual(next.Groups, StringComparer.Ordinal)
+            && first.Services.SequenceEqual(next.Services, StringComparer.Ordinal));
+
+    private static Incident Merge(List<Incident> parts)
+    {
+        var worst = parts.MaxBy(one => (one.DowntimeMs, one.Groups.Count))!;
+        return worst with
+        {
+            StartedAt = parts[0].StartedAt,
+            EndedAt = parts.Exists(one => one.EndedAt is null) ? null : parts.Max(one => one.EndedAt),
+            Groups = [.. parts.SelectMany(one => one.Groups).Distinct(StringComparer.Ordinal)],
+            Services = [.. parts.SelectMany(one => one.Services).Distinct(StringComparer.Ordinal)],
+            FailoverId = worst.FailoverId ?? parts.Max(one => one.FailoverId),
+        };
+    }
+
+    private static bool IsPlanned(SpanRun gap) => gap.To - gap.From <= LongestPlanned
+        && gap.Spans.Exists(span => span.IsFromEvents && Downtime.IsPlanned(span.Cause!.MoveCause) && span.Length * 2 >= gap.To - gap.From);
+
+    private static Incident Describe((SubjectKind Kind, string Name) subject, List<SpanRun> gaps, DateTimeOffset now)
+    {
+        var (from, to, spans) = (gaps[0].From, gaps[^1].To, gaps.SelectMany(gap => gap.Spans).ToList());
+        var (ms, measured) = (SpanRun.Ms(gaps, from, to), SpanRun.Of(spans.Where(span => span.IsMeasured)));
+
+        // A problem that lasted for half of a long outage says more than the move that ended it. A probe knows no cause.
+        var lead = spans.MaxBy(span => (span.Cause!.Code != OutageCause.Probe,
+            span.Length * (span.IsFromEvents || span.Length <= CountedSpans.Blur ? 1 : 2), span.IsFromEvents))!;
+        var move = spans.Where(span => span.Cause!.Code == OutageCause.Failover
+            && (span.Length * 2 >= lead.Length || (span.To - lead.To).Duration() <= CountedSpans.Blur)).MaxBy(span => span.Length);
+        return new(from, lead.Cause! with { MoveCause = move?.Cause!.MoveCause ?? lead.Cause.MoveCause })
+        {
+            EndedAt = to < now ? to : null,
+            DowntimeMs = ms > 0 || measured.Count > 0 ? ms : null,
+            Measured = measured.Count > 0 && SpanRun.Ms(measured, from, to) == ms,
+            Planned = IsPlanned(gaps[0]),
+            Gaps = gaps.Count(gap => gap.To > gap.From),
+            Groups = subject.Kind == SubjectKind.Group ? [subject.Name] : [],
+            Services = subject.Kind == SubjectKind.Service ? [subject.Name] : [],
+            FailoverId = move?.FailoverId,
+        };
+    }
+}
