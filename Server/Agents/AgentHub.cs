@@ -151,6 +151,7 @@ public sealed class AgentHub(
             Sequence = report.Sequence,
             At = report.At,
             AgentVersion = report.AgentVersion,
+            UptimeMs = report.UptimeMs,
             RevisionNumber = report.RevisionNumber,
             Observations = [.. report.Observations.Where(seen => seen is { Group: not null, Addresses: not null })],
         }));

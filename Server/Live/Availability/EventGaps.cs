@@ -40,7 +40,7 @@ internal sealed class EventGaps
     {
         var starts = ends.FindAll(e => e.Kind == EventKind.GroupStarted);
         var topology = EnabledResources.Of(status.Topology);
-        List<(ClusterEvent Gap, IEnumerable<AvailabilitySpan> Spans)> probed = [];
+        List<(ClusterEvent Gap, ClusterEvent? Start, IEnumerable<AvailabilitySpan> Spans)> probed = [];
         foreach (var gap in ends.Where(e => e.Kind == EventKind.ClientGapEnded))
         {
             if (!Uri.TryCreate(gap.Said("target"), UriKind.Absolute, out var target) || gap.Number("gapMs") is not { } ms
@@ -54,14 +54,16 @@ internal sealed class EventGaps
                 continue; // it is the downtime of that move
             var service = Services(topology, group).FirstOrDefault(s => s.Address == target.IdnHost && s.Port == target.Port);
             var cause = new OutageCause(OutageCause.Probe, Sentence.Text($"The probe {gap.Node} got no answer from {target.Authority}."));
-            probed.Add((gap, Spans(status, gap, gap, ms, cause,
+            probed.Add((gap, start, Spans(status, gap, gap, ms, cause,
                 [service is null ? (SubjectKind.Group, group.Name) : (SubjectKind.Service, service.Name)])));
         }
 
         var arrivals = Arrival.Of(starts, history, status.Topology).ToList();
         return
         [
-            .. probed.Where(one => !arrivals.Exists(arrival => arrival.GapEnded?.Id == one.Gap.Id))
+            // Just after its first start, a director is still filling its table.
+            .. probed.Where(one => !arrivals.Exists(arrival => arrival.GapEnded?.Id == one.Gap.Id
+                    || (arrival.Started.Id == one.Start?.Id && arrival.Story.Cause == OrderCause.FirstStart)))
                 .SelectMany(one => one.Spans, (_, span) => span with { IsMeasured = true }),
             .. arrivals.SelectMany(arrival => Of(arrival, status, topology)),
         ];

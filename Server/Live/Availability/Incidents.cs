@@ -18,11 +18,16 @@ internal static class Incidents
     {
         var gaps = SpanRun.Of(spans.Where(span => span.State == ServedState.NotServed)).ToLookup(IsPlanned);
         List<List<SpanRun>> joined = [];
+        string? cause = null;
         foreach (var gap in gaps[false])
         {
-            if (joined.Count == 0 || gap.From - joined[^1][^1].To >= Neighbouring)
+            // A failover for another reason is another incident, however soon it follows.
+            var own = gap.Spans.Find(span => span.Cause!.Code == OutageCause.Failover)?.Cause!.MoveCause;
+            var isNew = joined.Count == 0 || gap.From - joined[^1][^1].To >= Neighbouring || (own ?? cause) != (cause ?? own);
+            if (isNew)
                 joined.Add([]);
             joined[^1].Add(gap);
+            cause = isNew ? own : cause ?? own;
         }
 
         return [.. joined.Concat(gaps[true].Select(move => new List<SpanRun> { move }))

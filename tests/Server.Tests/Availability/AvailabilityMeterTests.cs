@@ -210,6 +210,15 @@ public sealed class AvailabilityMeterTests
         Assert.Equal([OutageCause.Failover, ProblemCode.ServiceDead], Listed().Select(one => one.Cause.Code));
     }
 
+    [Fact]
+    public void A_gap_just_after_the_first_start_is_no_incident()
+    {
+        Happen(0, "lb1", EventKind.GroupStarted, ("group", "vip"));
+        Happen(300, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "175"));
+        Play(Served, 10);
+        Assert.Empty(Listed());
+    }
+
     private void RunOn(string node)
     {
         Happen(0, node, EventKind.GroupStarted, ("group", "vip"));
