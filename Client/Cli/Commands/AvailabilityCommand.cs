@@ -39,7 +39,8 @@ internal static class AvailabilityCommand
             .GroupBy(one => one.Outage, one => one.Subject).OrderByDescending(alike => alike.Key.StartedAt).ToList();
         return
         [
-            .. Table.Of(["KIND", "NAME", "AVAILABILITY", "SERVED", "DOWN", "UNVERIFIED", "OUTAGES", "PLANNED"], history.Items.Select(item => new[]
+            .. Table.Of(["KIND", "NAME", "AVAILABILITY", "SERVED", "DOWN", "UNVERIFIED", "OUTAGES", "PLANNED"],
+                history.Items.Select(item => new[]
             {
                 Wording.Of(item.SubjectKind), item.Subject, item.Percent?.ToString("0.###'%'", CultureInfo.InvariantCulture),
                 Wording.Length(item.Total.ServedMs), Wording.Length(item.Total.OutageMs), Wording.Length(item.Total.UnverifiedMs),

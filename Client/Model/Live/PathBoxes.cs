@@ -72,7 +72,8 @@ internal sealed class PathBoxes(ClusterStatus status, DateTimeOffset now)
     private PathBox Node(NodeStatus node)
     {
         var groups = _view.Groups.Where(IsEntry)
-            .Where(group => group.Owners.Contains(node.Name) || ClusterJudge.MayRun(status.Topology, group.Declared, node.Name)).ToList();
+            .Where(group => group.Owners.Contains(node.Name, StringComparer.Ordinal)
+                || ClusterJudge.MayRun(status.Topology, group.Declared, node.Name)).ToList();
         List<(string Key, Flow Flow)> sources = [.. groups.Select(group => (group.Name, FlowTo(node.Name, group)))];
         var isActive = sources.Exists(source => source.Flow == Flow.Carries);
         var (grade, key) = NodeStanding.Of(status, node, now) switch
@@ -96,7 +97,7 @@ internal sealed class PathBoxes(ClusterStatus status, DateTimeOffset now)
 
     private Flow FlowTo(string node, GroupView group) =>
         _view.Moves.Any(move => move.Group == group.Name && move.From == node && move.IsFailover) ? Flow.Broken
-        : !group.Owners.Contains(node) ? Flow.Idle
-        : group.Addresses.FirstOrDefault() is { } vip && !_view.AnnouncersOf(vip).Contains(node) ? Flow.Broken
+        : !group.Owners.Contains(node, StringComparer.Ordinal) ? Flow.Idle
+        : group.Addresses.FirstOrDefault() is { } vip && !_view.AnnouncersOf(vip).Contains(node, StringComparer.Ordinal) ? Flow.Broken
         : Flow.Carries;
 }

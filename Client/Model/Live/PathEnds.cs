@@ -94,7 +94,8 @@ internal sealed class PathEnds(ClusterStatus status, DateTimeOffset now)
             _ => (state == GroupState.Stopped ? "warn" : Grades.Of(state), "Group_" + Grades.Word(state)),
         };
         var serves = state == GroupState.Started && (copy?.Running?.Primary
-            ?? (host is null || _view.Groups.Any(entry => PathBoxes.IsEntry(entry) && entry.Owners.Contains(host))));
+            ?? (host is null
+                || _view.Groups.Any(entry => PathBoxes.IsEntry(entry) && entry.Owners.Contains(host, StringComparer.Ordinal))));
         return new($"{group.Name}/{name}/{host}", Phrase.Name(host is null ? name : $"{name} · {host}"), grade, new(key))
         {
             Section = "groups",

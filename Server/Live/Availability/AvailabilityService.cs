@@ -53,7 +53,8 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
     }
 
     internal static HashSet<(SubjectKind Kind, string Name)> Down(LiveCluster cluster, DateTimeOffset now) =>
-        [.. ClusterView.Of(cluster.Snapshots.Now, now).Clients.Where(one => one.State == ServedState.NotServed).Select(one => one.Subject)];
+        [.. ClusterView.Of(cluster.Snapshots.Now, now).Clients.Where(one => one.State == ServedState.NotServed)
+            .Select(one => one.Subject)];
 
     /// <summary>A later revision may have marked more as secret.</summary>
     internal static OutageCause WithoutSecrets(OutageCause cause, LiveCluster cluster) =>

@@ -20,7 +20,8 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<IncidentPage>(cluster);
         if (query.Limit is < 1 or > IncidentQuery.MostLimit)
-            return Answers.Invalid<IncidentPage>("/limit", "out-of-range", $"limit must be from 1 to {IncidentQuery.MostLimit} incidents.");
+            return Answers.Invalid<IncidentPage>("/limit", "out-of-range",
+                $"limit must be from 1 to {IncidentQuery.MostLimit} incidents.");
         var before = long.MaxValue;
         if (query.Cursor is { Length: > 0 } cursor && !long.TryParse(cursor, CultureInfo.InvariantCulture, out before))
             return Answers.Invalid<IncidentPage>("/cursor", "out-of-range", $"cursor must come from the previous page of incidents.");
