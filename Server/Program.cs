@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Api;
+using ClusterPortal.Server.Api.OpenApi;
 using ClusterPortal.Server.Cli;
 using ClusterPortal.Server.Hosting;
 using ClusterPortal.Server.Install;

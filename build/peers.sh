@@ -35,7 +35,7 @@ peer_packages=(
   "mypy|checks the types of its module|have mypy"
   "shellcheck|checks these scripts|have shellcheck"
   "procps|signals and sysctl|have sysctl"
-  "npm|installs an OpenID provider and Spectral|have npm"
+  "npm|installs an OpenID provider and OpenAPI tools|have npm"
   "mmdebstrap|installs the journey's Debian|have mmdebstrap"
   "debian-archive-keyring|verifies it|test -e /usr/share/keyrings/debian-archive-keyring.gpg"
   "user-mode-linux|a kernel with ip_vs|have linux.uml"
@@ -107,10 +107,10 @@ install_identity_provider() {
     fail "npm could not install the OpenID provider in build/oidc: see its message above."
 }
 
-# Spectral, which judges the API's description. Without it that one test is skipped.
-install_linter() {
-  [ ! -e "$root/build/spectral/node_modules/.bin/spectral" ] || return 0
-  if ! timeout 300 npm ci --prefix "$root/build/spectral" --ignore-scripts --no-audit --no-fund </dev/null; then
-    say "Spectral is not installed: the API's description is not linted."
-  fi
+# Spectral, which judges the API's description, and the generators of clients.
+install_openapi_tools() {
+  twice dotnet tool restore
+  [ ! "$root/build/openapi/node_modules/.package-lock.json" -nt "$root/build/openapi/package-lock.json" ] || return 0
+  twice timeout 300 npm ci --prefix "$root/build/openapi" --ignore-scripts --no-audit --no-fund </dev/null ||
+    fail "npm could not install the tools in build/openapi: see its message above."
 }

@@ -95,7 +95,7 @@ prepare_machine() {
   if is_root && has_namespaces; then
     use_peers
     install_identity_provider
-    install_linter
+    install_openapi_tools
   elif [ "${PORTAL_ALLOW_SKIPS:-}" != 1 ]; then
     fail "Tests with mounts, peers and real servers need root, outside an unprivileged container. Any user can run ./portal test."
   fi

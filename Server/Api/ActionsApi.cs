@@ -15,19 +15,21 @@ public static class ActionsApi
 
     private static readonly (string Kind, string Summary, string Example)[] Kinds =
     [
-        (OperationKind.Standby, "Put a node on standby: it keeps its vote and runs nothing", """{ "node": "lb1" }"""),
-        (OperationKind.Online, "End a node's standby", """{ "node": "lb1" }"""),
-        (OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved", """{ "node": "lb1" }"""),
-        (OperationKind.EndMaintenance, "End a node's maintenance", """{ "node": "lb1" }"""),
-        (OperationKind.Move, "Move a group to a node; without one, release it", """{ "group": "vip", "target": "lb2" }"""),
-        (OperationKind.Release, "End the pin of an earlier move", """{ "group": "vip" }"""),
-        (OperationKind.Restart, "Restart a group on its current node", """{ "group": "vip" }"""),
-        (OperationKind.Cleanup, "Clear a group's fail count", """{ "group": "vip", "node": "lb1" }"""),
-        (OperationKind.Drain, "Drain a real server and wait until its last connection has closed", """{ "service": "http", "realServer": "192.0.2.21:80" }"""),
-        (OperationKind.Undrain, "Return a drained real server to service", """{ "service": "http", "realServer": "192.0.2.21:80" }"""),
-        (OperationKind.Fence, "Fence a node", """{ "target": "lb1" }"""),
-        (OperationKind.ConfirmFenced, "Confirm that a node is powered off", """{ "target": "lb1" }"""),
-        (OperationKind.RunCheck, "Run a service's health checks now", """{ "service": "http", "node": "lb2" }"""),
+        (OperationKind.Standby, "Put a node on standby: it keeps its vote and runs nothing", """{ "node": "lvs-master" }"""),
+        (OperationKind.Online, "End a node's standby", """{ "node": "lvs-master" }"""),
+        (OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved",
+            """{ "node": "lvs-master" }"""),
+        (OperationKind.EndMaintenance, "End a node's maintenance", """{ "node": "lvs-master" }"""),
+        (OperationKind.Move, "Move a group to a node; without one, release it", """{ "group": "web", "target": "lvs-backup" }"""),
+        (OperationKind.Release, "End the pin of an earlier move", """{ "group": "web" }"""),
+        (OperationKind.Restart, "Restart a group on its current node", """{ "group": "web" }"""),
+        (OperationKind.Cleanup, "Clear a group's fail count", """{ "group": "web", "node": "lvs-master" }"""),
+        (OperationKind.Drain, "Drain a real server and wait until its last connection has closed",
+            """{ "service": "http", "realServer": "192.168.2.252:80" }"""),
+        (OperationKind.Undrain, "Return a drained real server to service", """{ "service": "http", "realServer": "192.168.2.252:80" }"""),
+        (OperationKind.Fence, "Fence a node", """{ "target": "lvs-master" }"""),
+        (OperationKind.ConfirmFenced, "Confirm that a node is powered off", """{ "target": "lvs-master" }"""),
+        (OperationKind.RunCheck, "Run a service's health checks now", """{ "service": "http", "node": "lvs-backup" }"""),
         (OperationKind.SelfTest, "Test a service end to end from the directors", """{ "service": "http" }"""),
         (OperationKind.RotateKeys, "Rotate the heartbeat key", """{ "why": "a laptop was lost" }"""),
         (OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing", """{ "why": "before the migration" }"""),
@@ -54,7 +56,7 @@ public static class ActionsApi
         actions.MapPost("/plan", Plan).WithSummary("Predict what an action would stop, restart or move")
             .WithDescription("The same as dryRun=true on the action, which portals before 0.3.0 ignore. Here they answer 404.")
             .RequireAuthorization(Roles.Operator).WithMetadata(new ChangesNothing()).Produces<TopologyPlan>()
-            .WithMetadata(new BodyExample("""{ "kind": "standby", "node": "lb1" }"""));
+            .WithMetadata(new BodyExample("""{ "kind": "standby", "node": "lvs-master" }"""));
 
         actions.MapPost("/demonstration", Demonstrate).WithSummary("Cause or repair a fault in the demo: kill, start, cut, plug, kill-agent").RequireAuthorization(Roles.Operator)
             .WithDescription("Available only if the portal was started with the demo cluster.").WithMetadata(new BodyExample(Examples.Demonstration));
@@ -120,7 +122,7 @@ public static class ActionsApi
     /// <param name="Group">For move, release, restart and cleanup.</param>
     /// <param name="Target">The destination of move, or the node for fence and confirm-fenced.</param>
     /// <param name="Service">For drain, undrain, run-check and self-test: the virtual service.</param>
-    /// <param name="RealServer">address:port.</param>
+    /// <param name="RealServer">For drain, undrain, run-check and self-test: its name, node, address or address:port.</param>
     /// <param name="Why">The reason, for the history and the audit log.</param>
     public sealed record ActionRequest(
         string? Node = null, string? Group = null, string? Target = null, string? Service = null, string? RealServer = null,
@@ -129,6 +131,8 @@ public static class ActionsApi
         internal OperationRequest For(string kind) => new(kind, Node, Group, Target, Service, RealServer, Why);
     }
 
+    /// <param name="Verb">The fault or repair, such as kill, start, cut, plug or kill-agent.</param>
+    /// <param name="Node">The demo's machine to which it is done.</param>
     public sealed record DemonstrationRequest(string Verb, string Node);
 
     /// <param name="Status">Always asked: the request was passed to the demo.</param>

@@ -70,6 +70,7 @@ public static class AgentsApi
         return TypedResults.NoContent();
     }
 
+    /// <param name="Cluster">The name of the cluster that the node joins.</param>
     /// <param name="Node">Only this node may use it; null: any node of the topology.</param>
     /// <param name="Kind">agent; probe, which measures from a client's place; or adopt, for a running cluster whose portal is
     /// lost.</param>

@@ -8,11 +8,12 @@ namespace ClusterPortal.Server.Api;
 /// <param name="Recipient">A mail address, or a webhook's full URL.</param>
 public sealed record RecipientRequest(string Recipient);
 
-/// <param name="Minutes">From 1 to 10080.</param>
-/// <param name="Node">Without it, the whole cluster.</param>
+/// <param name="Minutes">How long the silence lasts, from 1 to 10080.</param>
+/// <param name="Node">The node to silence. Without it, the whole cluster.</param>
+/// <param name="Reason">Shown beside the silence; at most 500 characters.</param>
 public sealed record SilenceRequest(int Minutes, string? Node = null, string? Reason = null);
 
-/// <param name="Node">Without it, the silence of the whole cluster.</param>
+/// <param name="Node">The node whose silence ends. Without it, the silence of the whole cluster.</param>
 public sealed record EndSilenceRequest(string? Node = null);
 
 /// <summary>Open alerts, their delivery, test messages and silences.</summary>
@@ -29,10 +30,10 @@ public static class AlertsApi
             .WithMetadata(new BodyExample("""{ "recipient": "ops@example.net" }"""));
         alerts.MapPost("/silence", Silence).WithSummary("Silence new alerts for a time").RequireAuthorization(Roles.Operator)
             .WithDescription("Replaces the silence of the node, or without one of the cluster. Problems that outlast it are then sent.")
-            .WithMetadata(new BodyExample("""{ "minutes": 60, "node": "lb1", "reason": "kernel update" }"""));
+            .WithMetadata(new BodyExample("""{ "minutes": 60, "node": "lvs-master", "reason": "kernel update" }"""));
         alerts.MapPost("/end-silence", EndSilence).WithSummary("End a silence early").RequireAuthorization(Roles.Operator)
             .WithDescription("Ends the silence of the node, or without one of the cluster, if there is any.")
-            .WithMetadata(new BodyExample("""{ "node": "lb1" }"""));
+            .WithMetadata(new BodyExample("""{ "node": "lvs-master" }"""));
     }
 
     private static async Task<Results<Ok<RecipientTest>, ProblemHttpResult>> TestRecipient(

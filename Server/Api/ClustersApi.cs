@@ -18,10 +18,13 @@ public static class ClustersApi
             .WithMetadata(new FiltersClusters());
         clusters.MapPost("/", Create).WithSummary("Create a cluster from its topology").RequireAuthorization(Roles.Admin)
             .WithDescription("The body is a complete topology, which names the cluster and becomes revision 1.")
-            .Accepts<ClusterTopology>("application/json", "application/yaml").WithMetadata(new BodyExample(Examples.Topology), new TakesReason());
-        clusters.MapGet("/{cluster}", Get).WithSummary("Get a cluster").RequireAuthorization(Roles.Viewer);
+            .Accepts<ClusterTopology>("application/json", "application/yaml")
+            .WithMetadata(new BodyExample(Examples.Topology), new TakesReason(), new GivesETag());
+        clusters.MapGet("/{cluster}", Get).WithSummary("Get a cluster").RequireAuthorization(Roles.Viewer)
+            .WithMetadata(new GivesETag());
         clusters.MapDelete("/{cluster}", Delete).WithSummary("Delete a cluster").RequireAuthorization(Roles.Admin)
-            .WithDescription("Revokes its agents and keeps its history. Refused while it holds VIPs, unless force=true.").WithMetadata(new WantsIfMatch());
+            .WithDescription("Revokes its agents and keeps its history. Refused while it holds VIPs, unless force=true.")
+            .WithMetadata(new WantsIfMatch(), Examples.OwnCluster);
     }
 
     private static Ok<IReadOnlyList<ClusterSummary>> List(HttpContext http, LiveClusters live) =>

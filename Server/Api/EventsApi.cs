@@ -15,7 +15,7 @@ public static class EventsApi
     public static void Map(RouteGroupBuilder api) =>
         api.MapGet("/clusters/{cluster}/events", Events).WithTags("Events").WithSummary("List events, newest first").RequireAuthorization(Roles.Viewer)
             .WithDescription("With Accept: text/event-stream, streams matching events as they are stored, starting now or after Last-Event-ID.")
-            .Produces<EventPage>().WithMetadata(new Streams());
+            .Produces<EventPage>().WithMetadata(new Streams(typeof(ClusterEvent)));
 
     private static async Task<IResult> Events(
         string cluster, HttpContext http, LiveClusters live, EventStore store,

@@ -1,12 +1,14 @@
+using System.Text.Json.Nodes;
+
 namespace ClusterPortal.Server.Api;
 
-/// <summary>Bodies as they are shown in the API's description.</summary>
+/// <summary>The requests that Swagger UI fills in. They use the names of the demo's cluster.</summary>
 internal static class Examples
 {
     public const string Topology =
         """
         {
-          "name": "web",
+          "name": "example",
           "nodes": [
             { "name": "lb1", "priority": 200, "roles": ["director"], "addresses": [{ "path": "lan", "address": "192.0.2.11" }] },
             { "name": "lb2", "priority": 100, "roles": ["director"], "addresses": [{ "path": "lan", "address": "192.0.2.12" }] },
@@ -21,11 +23,14 @@ internal static class Examples
         }
         """;
 
-    public const string EnrollmentToken = """{ "cluster": "web", "node": "lb1", "kind": "agent", "minutes": 60 }""";
+    public const string EnrollmentToken = """{ "cluster": "lvs-dr-pair", "node": "lvs-master", "kind": "agent", "minutes": 60 }""";
 
-    public const string Action = """{ "node": "lb1" }""";
+    public const string Drill =
+        """
+        { "name": "one link", "steps": [{ "name": "cut", "cuts": [{ "from": "lvs-master", "to": "lvs-backup" }], "seconds": 15 }] }
+        """;
 
-    public const string Demonstration = """{ "verb": "kill", "node": "lb1" }""";
+    public const string Demonstration = """{ "verb": "kill", "node": "lvs-master" }""";
 
     public const string User = """{ "role": "operator", "password": "a long sentence is a good password" }""";
 
@@ -35,7 +40,8 @@ internal static class Examples
 
     public const string SignInLink = """{ "name": "ada", "role": "operator" }""";
 
-    public const string Enroll = """{ "token": "cpe_0123456789abcdef", "node": "lb1", "publicKey": "MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAE…" }""";
+    public const string Enroll =
+        """{ "token": "cpe_0123456789abcdef", "node": "lvs-master", "publicKey": "MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAE…" }""";
 
     /// <summary>ha.cf: keepalive 1, deadtime 10, bcast eth0, node lb1 lb2. haresources: lb1 192.0.2.100/24/eth0.</summary>
     public const string Import =
@@ -48,4 +54,42 @@ internal static class Examples
           ]
         }
         """;
+
+    /// <value>The cluster that <see cref="Topology"/> creates, so that no example replaces or deletes the demo's.</value>
+    public static ParameterExample OwnCluster { get; } = new("cluster", "example");
+
+    public static JsonNode? InPath(string parameter) => parameter switch
+    {
+        "cluster" => (JsonNode)"lvs-dr-pair",
+        "service" => "http",
+        "number" => 1,
+        "format" => "yaml",
+        _ => null,
+    };
+
+    public static PartExample Part(string list) => list switch
+    {
+        "nodes" => new("lvs-backup", """{ "priority": 90 }""", """
+            { "name": "web3", "roles": ["real-server"], "addresses": [{ "path": "lan", "address": "192.168.2.249" }] }
+            """),
+        "paths" => new("lan", """{ "port": 695 }""", """{ "name": "second", "kind": "broadcast", "interface": "eth0", "port": 696 }"""),
+        "virtualServices" => new("http", """{ "scheduler": "wlc" }""", """
+            { "name": "https", "group": "web", "address": "192.168.2.254", "port": 443, "realServers": [{ "address": "192.168.2.252" }] }
+            """),
+        "groups" => new("web", """{ "stickiness": 200 }""", """
+            { "name": "second", "resources": [{ "kind": "ip", "name": "second-vip", "address": "192.168.2.240" }] }
+            """),
+        "fenceDevices" => new("ipmi", """{ "timeoutMs": 30000 }""", """
+            { "name": "ipmi", "agent": "fence_ipmilan", "nodes": ["lvs-master"], "parameters": { "ip": "192.168.2.10" } }
+            """),
+        "pingGroups" => new("gateway", """{ "addresses": ["192.168.2.1"] }""", """{ "name": "router", "addresses": ["192.168.2.1"] }"""),
+        _ => new("192.168.2.252:80", """{ "weight": 2 }""", """{ "name": "web3", "address": "192.168.2.249" }"""),
+    };
+
+    /// <param name="Name">The part that is read, patched and removed.</param>
+    /// <param name="Added">Another part, for PUT.</param>
+    internal sealed record PartExample(string Name, string Patch, string Added)
+    {
+        public string AddedName => (string)JsonNode.Parse(Added)!["name"]!;
+    }
 }

@@ -20,7 +20,7 @@ public static class ImportApi
             + "JSON with base64 contents, or multipart/form-data with the fields name, timing, acceptSplitRisk, answers.KEY and "
             + "the files.")
             .Accepts<ImportRequest>("application/json", "multipart/form-data").DisableAntiforgery()
-            .WithMetadata(new BodyExample(Examples.Import), new RequestSizeLimitAttribute(MaxBodyBytes));
+            .WithMetadata(new BodyExample(Examples.Import), new GivesETag(), new RequestSizeLimitAttribute(MaxBodyBytes));
 
     private static async Task<Results<Ok<ImportReport>, Created<ClusterInfo>, ProblemHttpResult>> Import(HttpContext http, ImportService imports, bool dryRun = false)
     {

@@ -24,35 +24,41 @@ public static class PartsApi
         Map<Group>(api, "groups", "groups", "group");
         Map<FenceDevice>(api, "fence-devices", "fenceDevices", "fence device");
         Map<PingGroup>(api, "ping-groups", "pingGroups", "ping group");
-        var servers = api.MapGroup("/clusters/{cluster}/virtual-services/{service}/real-servers").WithTags("Topology parts");
+        var servers = api.MapGroup("/clusters/{cluster}/virtual-services/{service}/real-servers").WithTags("Topology parts")
+            .WithMetadata(new GivesETag());
         servers.MapGet("/", (string cluster, string service, LiveClusters live, HttpContext http) => All(cluster, RealServers, service, live, http))
             .WithSummary("List the real servers of a virtual service").RequireAuthorization(Roles.Viewer).Produces<IReadOnlyList<RealServer>>();
-        MapOne<RealServer>(servers, "real server", (name, route) => new(RealServers, name, route["service"]?.ToString()));
+        MapOne<RealServer>(servers, RealServers, "real server", (name, route) => new(RealServers, name, route["service"]?.ToString()));
     }
 
     private static void Map<T>(RouteGroupBuilder api, string route, string list, string what)
         where T : notnull
     {
-        var parts = api.MapGroup($"/clusters/{{cluster}}/{route}").WithTags("Topology parts");
+        var parts = api.MapGroup($"/clusters/{{cluster}}/{route}").WithTags("Topology parts")
+            .WithMetadata(new GivesETag());
         parts.MapGet("/", (string cluster, LiveClusters live, HttpContext http) => All(cluster, list, parent: null, live, http))
             .WithSummary($"List each {what}").RequireAuthorization(Roles.Viewer).Produces<IReadOnlyList<T>>();
-        MapOne<T>(parts, what, (name, _) => new(list, name));
+        MapOne<T>(parts, list, what, (name, _) => new(list, name));
     }
 
-    private static void MapOne<T>(RouteGroupBuilder parts, string what, Func<string, RouteValueDictionary, PartAddress> at)
+    private static void MapOne<T>(RouteGroupBuilder parts, string list, string what, Func<string, RouteValueDictionary, PartAddress> at)
         where T : notnull
     {
+        var example = Examples.Part(list);
+        parts.WithMetadata(new ParameterExample("name", example.Name));
         parts.MapGet("/{name}", (string cluster, string name, LiveClusters live, HttpContext http) => One(cluster, at(name, http.Request.RouteValues), live, http))
             .WithSummary($"Get a {what}").RequireAuthorization(Roles.Viewer).Produces<T>();
         parts.MapPut("/{name}",
             (string cluster, string name, HttpContext http, [AsParameters] PartChange how) =>
                 ChangeAsync(cluster, http, how, (document, body) =>
                     Put(document, at(name, http.Request.RouteValues), body!)))
+            .WithMetadata(new BodyExample(example.Added), new ParameterExample("name", example.AddedName))
             .WithSummary($"Add or replace a {what}").RequireAuthorization(Roles.Admin).Accepts<T>("application/json").Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
         parts.MapPatch("/{name}",
             (string cluster, string name, HttpContext http, [AsParameters] PartChange how) =>
                 ChangeAsync(cluster, http, how, (document, body) =>
                     document.Merge(at(name, http.Request.RouteValues), body!) ? null : NotThere(at(name, http.Request.RouteValues))))
+            .WithMetadata(new BodyExample(example.Patch))
             .WithSummary($"Change fields of a {what}").WithDescription("JSON merge patch (RFC 7396).")
             .RequireAuthorization(Roles.Admin).Accepts<T>("application/merge-patch+json", "application/json").Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
         parts.MapDelete("/{name}", (string cluster, string name, HttpContext http, [AsParameters] PartChange how, bool force = false) =>

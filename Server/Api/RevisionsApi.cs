@@ -23,7 +23,7 @@ public static class RevisionsApi
             .WithDescription("dryRun=true changes nothing, needs no If-Match, and returns a TopologyPlan instead of the revision. "
                 + "trial=true starts a staged rollout; the response is then the operation.")
             .Produces<RevisionInfo>().Produces<ClusterOperation>(StatusCodes.Status202Accepted)
-            .WithMetadata(new WantsIfMatch(), new TakesReason());
+            .WithMetadata(new WantsIfMatch(), new TakesReason(), new GivesETag());
     }
 
     private static async Task<Results<Ok<IReadOnlyList<RevisionInfo>>, ProblemHttpResult>> List(string cluster, TopologyService topologies, CancellationToken cancellationToken, long? before = null, int limit = 200) =>
@@ -55,4 +55,6 @@ public static class RevisionsApi
     }
 }
 
+/// <param name="Revision">Who saved it, when and why.</param>
+/// <param name="Topology">The topology of that revision, with secrets masked.</param>
 public sealed record RevisionWithTopology(RevisionInfo Revision, ClusterTopology Topology);

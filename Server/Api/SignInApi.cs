@@ -55,6 +55,8 @@ public static class SignInApi
         return TypedResults.Created((string?)null, new SignInLink(Bootstrap.LinkOf(address.UrlFor(http.Request), secret)));
     }
 
+    /// <param name="Name">The name of a local user.</param>
+    /// <param name="Password">That user's password.</param>
     public sealed record Credentials(string Name, string Password);
 
     /// <param name="Name">The user to sign in. Default: <c>admin</c>.</param>
@@ -62,5 +64,6 @@ public static class SignInApi
     /// <param name="Clusters">Limits that role to these clusters. The link then fails for an existing user with other rights.</param>
     public sealed record NewSignInLink(string? Name = null, string? Role = null, IReadOnlyList<string>? Clusters = null);
 
+    /// <param name="Url">Signs in whoever opens it first.</param>
     public sealed record SignInLink(string Url);
 }

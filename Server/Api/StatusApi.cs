@@ -54,10 +54,16 @@ public static class StatusApi
     }
 }
 
-/// <param name="Revision">What the node has.</param>
-/// <param name="Declared">The newest.</param>
+/// <param name="Node">The node that differs.</param>
+/// <param name="Revision">The revision that the node has.</param>
+/// <param name="Declared">The newest revision.</param>
 /// <param name="Table">What someone else has changed in its IPVS table.</param>
+/// <param name="Warnings">The warnings of its agent.</param>
 public sealed record NodeDrift(string Node, long Revision, long Declared, IReadOnlyList<string> Table, IReadOnlyList<string> Warnings);
 
 /// <summary>One director's table, and how old it is.</summary>
+/// <param name="Node">The director's name.</param>
+/// <param name="Connected">Its agent is connected to the portal.</param>
+/// <param name="ReportedAt">When the portal got its last report.</param>
+/// <param name="Table">The IPVS table in that report.</param>
 public sealed record DirectorTable(string Node, bool Connected, DateTimeOffset? ReportedAt, TableReport Table);

@@ -13,16 +13,19 @@ public static class TopologyApi
 {
     public static void Map(RouteGroupBuilder api)
     {
-        var topology = api.MapGroup("/clusters/{cluster}/topology").WithTags("Topology");
+        var topology = api.MapGroup("/clusters/{cluster}/topology").WithTags("Topology").WithMetadata(new GivesETag());
         topology.MapGet("/", Get).WithSummary("Get the topology").RequireAuthorization(Roles.Viewer)
-            .WithDescription("Returns canonical, indented JSON and its ETag, or 304 if If-None-Match matches.").Produces<ClusterTopology>();
+            .WithDescription("Returns canonical, indented JSON and its ETag, or 304 if If-None-Match matches.").Produces<ClusterTopology>()
+            .Produces(StatusCodes.Status304NotModified).WithMetadata(new TakesIfNoneMatch("The ETag of the version that you have."));
         topology.MapPut("/", Put).WithSummary("Change the topology").RequireAuthorization(Roles.Admin)
             .WithDescription("Validates the whole topology, saves it as a signed revision and sends it to the agents. "
                 + "dryRun=true returns the plan and changes nothing; with If-None-Match: * it also plans a new cluster. "
                 + "trial=true starts a staged rollout, which is rolled back if it causes a failure; "
                 + "the response is then the operation.")
             .Produces<TopologyPlan>().Produces<ClusterOperation>(StatusCodes.Status202Accepted)
-            .Accepts<ClusterTopology>("application/json", "application/yaml").WithMetadata(new BodyExample(Examples.Topology), new WantsIfMatch(), new TakesReason(), new AlsoAnswers(typeof(RevisionInfo)));
+            .Accepts<ClusterTopology>("application/json", "application/yaml")
+            .WithMetadata(new WantsIfMatch(), new TakesReason(), new TakesIfNoneMatch("With dryRun=true, * also plans a new cluster."))
+            .WithMetadata(new BodyExample(Examples.Topology), Examples.OwnCluster, new ParameterExample("If-None-Match", "*"));
     }
 
     private static IResult Get(string cluster, TopologyService topologies, HttpContext http)

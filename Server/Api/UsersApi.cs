@@ -12,14 +12,19 @@ public static class UsersApi
     {
         var access = api.MapGroup("").WithTags("Access");
         access.MapGet("/users", Users).WithSummary("List users").RequireAuthorization(Roles.Admin);
-        access.MapGet("/users/{name}", User).WithSummary("Get a user").RequireAuthorization(Roles.Admin);
+        access.MapGet("/users/{name}", User).WithSummary("Get a user").RequireAuthorization(Roles.Admin)
+            .WithMetadata(new GivesETag());
         access.MapPut("/users/{name}", Save).WithSummary("Create a user, or change a user's role or password").RequireAuthorization(Roles.Admin)
-            .WithDescription("Their sessions end when either changes.").WithMetadata(new BodyExample(Examples.User), new WantsIfMatch(OrNew: true));
+            .WithDescription("Their sessions end when either changes.")
+            .WithMetadata(new BodyExample(Examples.User), new WantsIfMatch(OrNew: true), new GivesETag())
+            .WithMetadata(new ParameterExample("If-None-Match", "*"));
         access.MapDelete("/users/{name}", Delete).WithSummary("Delete a user").RequireAuthorization(Roles.Admin).WithMetadata(new WantsIfMatch());
         access.MapGet("/tokens", Tokens).WithSummary("List API tokens, without their secrets").RequireAuthorization(Roles.Admin);
-        access.MapGet("/tokens/{id:guid}", Token).WithSummary("Get an API token, without its secret").RequireAuthorization(Roles.Admin);
+        access.MapGet("/tokens/{id:guid}", Token).WithSummary("Get an API token, without its secret").RequireAuthorization(Roles.Admin)
+            .WithMetadata(new GivesETag());
         access.MapPost("/tokens", CreateToken).WithSummary("Create an API token").RequireAuthorization(Roles.Admin)
-            .WithDescription("The secret is shown only once. With days=0 the token never expires.").WithMetadata(new BodyExample(Examples.Token));
+            .WithDescription("The secret is shown only once. With days=0 the token never expires.")
+            .WithMetadata(new BodyExample(Examples.Token), new GivesETag());
         access.MapDelete("/tokens/{id:guid}", Revoke).WithSummary("Revoke an API token").RequireAuthorization(Roles.Admin).WithMetadata(new WantsIfMatch());
     }
 
@@ -91,10 +96,13 @@ public static class UsersApi
         return revoked.Error is { } error ? Problems.Of(error) : TypedResults.NoContent();
     }
 
+    /// <param name="Role">viewer, operator or admin.</param>
     /// <param name="Password">Required for a new user; null leaves it unchanged.</param>
     /// <param name="Clusters">Limits the role to these clusters; ["*"] lifts the limit; null: as it is.</param>
     public sealed record SaveUser(string Role, string? Password = null, IReadOnlyList<string>? Clusters = null);
 
+    /// <param name="Name">A label, which the audit log shows for the token's actions.</param>
+    /// <param name="Role">viewer, operator or admin.</param>
     /// <param name="Days">How long the token is valid; 0 is forever.</param>
     /// <param name="Clusters">Limits the token to these clusters; null: the whole portal.</param>
     public sealed record NewToken(string Name, string Role, int Days = 90, IReadOnlyList<string>? Clusters = null);

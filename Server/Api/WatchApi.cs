@@ -14,7 +14,7 @@ public static class WatchApi
     public static void Map(RouteGroupBuilder api) =>
         api.MapGet("/clusters/{cluster}/watch", Watch).WithTags("Revisions").WithSummary("Follow the revisions of a cluster").RequireAuthorization(Roles.Viewer)
             .WithDescription("Streams (text/event-stream) every revision after since or Last-Event-ID, exactly once and in order. An event's id is the revision number. The first event is a bookmark without data.")
-            .Produces<WatchedRevision>(StatusCodes.Status200OK, "text/event-stream").WithMetadata(new Streams());
+            .Produces<WatchedRevision>(StatusCodes.Status200OK, "text/event-stream").WithMetadata(new Streams(typeof(WatchedRevision)));
 
     private static IResult Watch(string cluster, HttpContext http, LiveClusters live, RevisionStore store, long? since = null)
     {
@@ -49,5 +49,6 @@ public static class WatchApi
     }
 }
 
+/// <param name="Revision">Who saved it, when and why.</param>
 /// <param name="Changes">Compared with the previous revision. In the first revision everything is added.</param>
 public sealed record WatchedRevision(RevisionInfo Revision, IReadOnlyList<TopologyChange> Changes);

@@ -16,14 +16,14 @@ public static class WhatIfApi
         cluster.MapPost("/preview", Preview).WithSummary("Predict the effect of a failure or a change").RequireAuthorization(Roles.Viewer)
             .WithMetadata(new ChangesNothing())
             .WithDescription("Runs the agents' logic from the current state with lost nodes, cut links, failed real servers or another topology. Changes nothing.")
-            .WithMetadata(new BodyExample("""{ "nodesLost": ["lb1"], "cuts": [{ "from": "lb2", "to": "web1" }], "seconds": 60 }"""));
+            .WithMetadata(new BodyExample("""{ "nodesLost": ["lvs-master"], "cuts": [], "seconds": 60 }"""));
         cluster.MapGet("/readiness", Readiness).WithSummary("Whether the cluster would survive any single failure")
             .WithDescription("Simulates the loss of each node and heartbeat path, and gives a remedy for each risk. Changes nothing.")
             .RequireAuthorization(Roles.Viewer);
         cluster.MapGet("/drills", Presets).WithSummary("List the ready-made drills for a cluster").RequireAuthorization(Roles.Viewer);
         cluster.MapPost("/actions/drill", Drill).WithSummary("Start a drill: drop real heartbeats for a limited time").RequireAuthorization(Roles.Operator)
             .WithDescription("Reports the prediction and the result of each step. Agents end the drill by themselves, even if the portal is down.")
-            .WithMetadata(new BodyExample("""{ "name": "isolate lb1", "steps": [{ "name": "alone", "cuts": [{ "from": "lb1", "to": "lb2" }, { "from": "lb1", "to": "web1" }], "seconds": 15 }] }"""));
+            .WithMetadata(new BodyExample(Examples.Drill));
     }
 
     private static async Task<Results<Ok<WhatIfAnswer>, ProblemHttpResult>> Preview(string cluster, WhatIfQuestion body, WhatIfService whatIf, CancellationToken cancellationToken)

@@ -5,6 +5,7 @@ using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Api;
+using ClusterPortal.Server.Api.OpenApi;
 using ClusterPortal.Server.Drills;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;

@@ -8,6 +8,10 @@ public static class Roles
     public const string Admin = "admin";
 }
 
+/// <param name="Name">The name with which the user signs in.</param>
+/// <param name="Role">viewer, operator or admin.</param>
+/// <param name="CreatedAt">When the account was created.</param>
+/// <param name="LastSignIn">When the user last signed in; null: never.</param>
 /// <param name="ETag">For If-Match: another one whenever the role or the password changes.</param>
 public sealed record UserInfo(string Name, string Role, DateTimeOffset CreatedAt, DateTimeOffset? LastSignIn, string ETag)
 {
@@ -18,6 +22,12 @@ public sealed record UserInfo(string Name, string Role, DateTimeOffset CreatedAt
     public IReadOnlyList<Grant>? OtherRoles { get; init; }
 }
 
+/// <param name="Id">Names the token in routes and in the audit log. It is not the secret.</param>
+/// <param name="Name">The label that it was given.</param>
+/// <param name="Role">viewer, operator or admin.</param>
+/// <param name="CreatedAt">When it was issued.</param>
+/// <param name="ExpiresAt">When it stops being valid; null: never.</param>
+/// <param name="LastUsed">About when it was last presented; null: never.</param>
 /// <param name="ETag">For If-Match: a token is what it is until it is revoked.</param>
 public sealed record TokenInfo(Guid Id, string Name, string Role, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt, DateTimeOffset? LastUsed, string ETag)
 {
@@ -25,12 +35,22 @@ public sealed record TokenInfo(Guid Id, string Name, string Role, DateTimeOffset
     public IReadOnlyList<string>? Clusters { get; init; }
 }
 
-/// <param name="Secret">Shown once.</param>
+/// <param name="Token">The token as it is listed later.</param>
+/// <param name="Secret">The bearer token for the Authorization header. It is shown only once.</param>
 public sealed record CreatedToken(TokenInfo Token, string Secret);
 
+/// <param name="Id">Identifies the token. It is not the secret.</param>
+/// <param name="Cluster">The cluster that it admits a node to.</param>
 /// <param name="Node">Only this node may use it; null: any node of the cluster's topology.</param>
+/// <param name="Kind">What it enrols: agent, probe or adopt.</param>
+/// <param name="CreatedAt">When it was issued.</param>
+/// <param name="ExpiresAt">When it stops being valid.</param>
+/// <param name="UsedAt">When it was used; null: not yet.</param>
+/// <param name="UsedBy">The node that used it.</param>
 public sealed record EnrollmentTokenInfo(Guid Id, string Cluster, string? Node, string Kind, DateTimeOffset CreatedAt, DateTimeOffset ExpiresAt, DateTimeOffset? UsedAt, string? UsedBy);
 
+/// <param name="Token">The token as it is listed later.</param>
+/// <param name="Secret">What the agent presents to enrol. It is shown only once.</param>
 public sealed record CreatedEnrollmentToken(EnrollmentTokenInfo Token, string Secret)
 {
     /// <value>The shell command that uses this token; run it on the node as root. It contains the secret.</value>
@@ -50,6 +70,13 @@ public sealed record CreatedEnrollmentToken(EnrollmentTokenInfo Token, string Se
 }
 
 /// <summary>One entry of the audit log.</summary>
+/// <param name="Id">Rises with each entry.</param>
+/// <param name="At">When it was recorded.</param>
+/// <param name="Who">The user, token or agent that acted.</param>
+/// <param name="What">The kind of action, as a stable word.</param>
+/// <param name="Cluster">The cluster concerned; null: the portal as a whole.</param>
+/// <param name="Detail">What was done to what, in English.</param>
+/// <param name="Result">Whether the action succeeded, or how else it ended.</param>
 public sealed record AuditEntry(long Id, DateTimeOffset At, string Who, string What, string? Cluster, string Detail, string Result)
 {
     /// <value>The client's address. Absent if the portal acted by itself.</value>
@@ -66,6 +93,12 @@ public sealed record AuditEntry(long Id, DateTimeOffset At, string Who, string W
 }
 
 /// <summary>A row of the revisions page.</summary>
+/// <param name="Number">Rises with each change of the topology, from 1.</param>
+/// <param name="At">When it was saved.</param>
+/// <param name="By">Who saved it.</param>
+/// <param name="Why">The reason that they gave.</param>
+/// <param name="Hash">Identifies its content. Nodes report the hash of the revision that they use.</param>
+/// <param name="Changes">The number of differences from the previous revision.</param>
 public sealed record RevisionInfo(long Number, DateTimeOffset At, string By, string Why, string Hash, int Changes)
 {
     /// <value>Only in the response to the request that saves it: what that stops, restarts or moves, at most 100. Null: nothing.</value>

@@ -1,7 +1,10 @@
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A time in which new alerts are not sent.</summary>
-/// <param name="Node">Null: the whole cluster.</param>
+/// <param name="Node">The silenced node. Null: the whole cluster.</param>
+/// <param name="Until">When it ends by itself.</param>
+/// <param name="By">The user or token that set it.</param>
+/// <param name="Reason">The reason that they gave.</param>
 public sealed record AlertSilence(string? Node, DateTimeOffset Until, string By, string Reason)
 {
     /// <summary>A week.</summary>

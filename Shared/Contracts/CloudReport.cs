@@ -3,7 +3,9 @@ using System.Text.Json.Serialization;
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>Whether a cloud can deliver a group's traffic to the node that runs it.</summary>
+/// <param name="Group">The group whose traffic is meant.</param>
 /// <param name="Address">The VIP of an attach command; null: the report is about the probe port.</param>
+/// <param name="State">How far the attach command or the probe port has got.</param>
 /// <param name="Detail">The last error.</param>
 public sealed record CloudReport(string Group, string? Address, CloudState State, string Detail = "")
 {

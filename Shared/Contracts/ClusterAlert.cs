@@ -5,6 +5,7 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>A fault that lasts, as the portal announced it.</summary>
 /// <param name="Kind">The problem's code. A partitioned or observing node counts as node-lost.</param>
 /// <param name="Subject">The problem's subject; empty for the whole cluster.</param>
+/// <param name="OpenedAt">When the portal raised the alert.</param>
 /// <param name="Data">The fields of its event <c>alert-opened</c>.</param>
 public sealed record ClusterAlert(string Kind, string Subject, DateTimeOffset OpenedAt, IReadOnlyDictionary<string, string> Data)
 {

@@ -1,6 +1,8 @@
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A cluster's open alerts, oldest first, and its latest deliveries, newest first.</summary>
+/// <param name="Open">The alerts whose problems last, oldest first.</param>
+/// <param name="Deliveries">The latest messages to recipients, newest first.</param>
 public sealed record ClusterAlerts(IReadOnlyList<ClusterAlert> Open, IReadOnlyList<AlertDelivery> Deliveries)
 {
     public static ClusterAlerts None { get; } = new([], []);

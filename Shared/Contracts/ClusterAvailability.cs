@@ -1,6 +1,8 @@
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>What clients got in the 30 days from <paramref name="From"/> until <paramref name="To"/>.</summary>
+/// <param name="From">The start of the period.</param>
+/// <param name="To">The end of the period.</param>
 /// <param name="Items">Each group with VIPs, then each virtual service, in the order of the topology.</param>
 public sealed record ClusterAvailability(DateTimeOffset From, DateTimeOffset To, IReadOnlyList<ServiceAvailability> Items)
 {
@@ -14,6 +16,9 @@ public sealed record ClusterAvailability(DateTimeOffset From, DateTimeOffset To,
 }
 
 /// <summary>The history of one virtual service, or of the VIPs of one group.</summary>
+/// <param name="SubjectKind">Whether this is about a group or a virtual service.</param>
+/// <param name="Subject">The name of the group or virtual service.</param>
+/// <param name="Total">How the whole period was spent.</param>
 /// <param name="LastDay">The last 24 hours in half hours, oldest first.</param>
 /// <param name="OutageCount">Also those that <paramref name="Outages"/> leaves out.</param>
 /// <param name="Outages">Newest first.</param>
@@ -30,9 +35,15 @@ public sealed record ServiceAvailability(
 }
 
 /// <summary>How a period was spent. For the rest of it no portal watched, or nothing was meant to run.</summary>
+/// <param name="ServedMs">The time in which clients were seen to be served.</param>
+/// <param name="OutageMs">The time in which they were not served.</param>
+/// <param name="UnverifiedMs">The time in which it ran, but no test could confirm that it served.</param>
 public sealed record ServedTime(long ServedMs, long OutageMs, long UnverifiedMs);
 
-/// <param name="DurationMs">So far, if it is ongoing.</param>
+/// <param name="StartedAt">When clients stopped being served.</param>
+/// <param name="DurationMs">How long it lasted; so far, if it is ongoing.</param>
+/// <param name="Ongoing">It has not ended.</param>
+/// <param name="Cause">What led to it.</param>
 public sealed record Outage(DateTimeOffset StartedAt, long DurationMs, bool Ongoing, OutageCause Cause)
 {
     /// <value>A probe measured all of its duration. Otherwise that is an estimate.</value>
@@ -46,7 +57,7 @@ public sealed record Outage(DateTimeOffset StartedAt, long DurationMs, bool Ongo
 }
 
 /// <param name="Code">A problem's code, or <c>failover</c>, or <c>probe</c>.</param>
-/// <param name="Message">In English.</param>
+/// <param name="Message">The cause, in English.</param>
 public sealed record OutageCause(string Code, string Message)
 {
     public const string Failover = "failover";

@@ -5,6 +5,7 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>Something that people asked for and that takes its time: a change on trial, an action, a drill.</summary>
 public sealed record ClusterOperation
 {
+    /// <value>Names the operation in the routes that poll and cancel it.</value>
     public required Guid Id { get; init; }
 
     /// <value>One of <see cref="OperationKind"/>.</value>
@@ -15,17 +16,21 @@ public sealed record ClusterOperation
 
     public KeyedMessage? KeyedSubject { get => KeyedText.Of(Subject); init => Subject = KeyedText.Link(Subject, value); }
 
+    /// <value>The user or token that started it.</value>
     public required string By { get; init; }
 
+    /// <value>The reason that they gave.</value>
     public string Why { get; init; } = "";
 
     public KeyedMessage? KeyedWhy { get => KeyedText.Of(Why); init => Why = KeyedText.Link(Why, value); }
 
+    /// <value>When the portal accepted it.</value>
     public required DateTimeOffset StartedAt { get; init; }
 
-    /// <value>Null: it has not ended.</value>
+    /// <value>When it ended. Poll until this is set.</value>
     public DateTimeOffset? EndedAt { get; init; }
 
+    /// <value>Whether it still runs, or how it ended.</value>
     public OperationState State { get; init; }
 
     /// <value>Progress, in order: one for each node or phase.</value>
@@ -65,6 +70,7 @@ public sealed record ClusterOperation
 }
 
 /// <param name="Name">The node, or the phase.</param>
+/// <param name="State">How far this step has got.</param>
 /// <param name="Detail">In English: what is waited for, or what went wrong.</param>
 /// <param name="At">When it reached that state.</param>
 public sealed record OperationStep(string Name, OperationState State, string Detail = "", DateTimeOffset? At = null)
@@ -153,8 +159,13 @@ public static class OperationKind
 }
 
 /// <summary>An action that an operator asks for.</summary>
-/// <param name="Kind">One of <see cref="OperationKind"/> but apply and drill, which have requests of their own.</param>
-/// <param name="RealServer">address:port.</param>
+/// <param name="Kind">The action, as in its route: standby, move, drain and so on.</param>
+/// <param name="Node">The node to act on; for run-check, the node to check from.</param>
+/// <param name="Group">The group for move, release, restart and cleanup.</param>
+/// <param name="Target">The destination of move, or the node for fence and confirm-fenced.</param>
+/// <param name="Service">The virtual service for drain, undrain, run-check and self-test.</param>
+/// <param name="RealServer">One of that service's servers: its name, node, address or address:port.</param>
+/// <param name="Why">The reason, for the history and the audit log.</param>
 public sealed record OperationRequest(
     string Kind, string? Node = null, string? Group = null, string? Target = null, string? Service = null, string? RealServer = null,
     string Why = "")

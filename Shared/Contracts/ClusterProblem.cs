@@ -13,15 +13,16 @@ public sealed record ClusterProblem
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? KeyHasItem { get; init; }
 
-    /// <value>One of <see cref="ProblemCode"/>, or of <see cref="NodeWarning"/>.</value>
+    /// <value>The kind of problem, as a stable word such as <c>node-lost</c>. docs/troubleshooting.md lists them.</value>
     public required string Code { get; init; }
 
+    /// <value>How urgent it is.</value>
     public required ProblemSeverity Severity { get; init; }
 
     /// <value>What <see cref="Subject"/> names.</value>
     public required SubjectKind SubjectKind { get; init; }
 
-    /// <value>Empty for the whole cluster.</value>
+    /// <value>The name of what has the problem. Empty for the whole cluster.</value>
     public required string Subject { get; init; }
 
     /// <value>Which of the subject's things is meant, such as a disk of a node; null: the subject itself.</value>
@@ -31,11 +32,12 @@ public sealed record ClusterProblem
     /// <value>By the portal's clock: when it began if a report shows that, otherwise when the portal first saw it.</value>
     public DateTimeOffset Since { get; init; }
 
-    /// <value>In English.</value>
+    /// <value>What is wrong, in English.</value>
     public required string Message { get; init; }
 
     public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }
 
+    /// <value>What to do about it.</value>
     public required ProblemRemedy Remedy { get; init; }
 
     /// <value>The keys of the problems that this one follows from. They come earlier in the list.</value>
@@ -56,7 +58,7 @@ public sealed record ClusterProblem
 }
 
 /// <summary>What to do about a problem.</summary>
-/// <param name="Message">In English.</param>
+/// <param name="Message">The advice, in English.</param>
 /// <param name="Action">The operation that does it; null if it has to be done on a host or in the topology.</param>
 public sealed record ProblemRemedy(string Message, OperationRequest? Action = null)
 {

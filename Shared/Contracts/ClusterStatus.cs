@@ -12,6 +12,7 @@ public sealed record ClusterStatus
     /// <value>The portal's clock when this snapshot was made.</value>
     public required DateTimeOffset At { get; init; }
 
+    /// <value>The cluster's name, newest revision and ETag.</value>
     public required ClusterInfo Cluster { get; init; }
 
     /// <value>The node that has collected the reports; null: the portal.</value>
@@ -21,16 +22,16 @@ public sealed record ClusterStatus
     [System.Text.Json.Serialization.JsonIgnore]
     public Status.RecentService? Recent { get; init; }
 
-    /// <value>As of <see cref="At"/>; null in snapshots of earlier releases.</value>
+    /// <value>The cluster's overall state; null in snapshots of earlier releases.</value>
     public Verdict? Verdict { get; init; }
 
-    /// <value>As of <see cref="At"/>, root causes first, at most 200; null in snapshots of earlier releases.</value>
+    /// <value>What is wrong, root causes first, at most 200; null in snapshots of earlier releases.</value>
     public IReadOnlyList<ClusterProblem>? Problems { get; init; }
 
     /// <value>How many more problems there are; null: none.</value>
     public int? ProblemsOmitted { get; init; }
 
-    /// <value>As of <see cref="At"/>, for each VIP and virtual service that should run; null in snapshots before 0.4.0.</value>
+    /// <value>Whether each VIP and virtual service that should run answers clients; null in snapshots before 0.4.0.</value>
     public IReadOnlyList<ServedStatus>? Served { get; init; }
 
     /// <value>The newest revision's hash; null in snapshots of the first release.</value>
@@ -39,7 +40,7 @@ public sealed record ClusterStatus
     /// <value>The revision in force while the newest is staged, even if no operation continues its rollout; otherwise null.</value>
     public long? StagedFrom { get; init; }
 
-    /// <value>While there are any, the topology cannot be changed.</value>
+    /// <value>Revisions that nodes hold and the portal lacks. While there are any, the topology cannot be changed.</value>
     public IReadOnlyList<UnknownRevision> UnknownRevisions { get; init; } = [];
 
     /// <value>Open alerts and the latest deliveries.</value>
@@ -76,18 +77,23 @@ public sealed record ClusterStatus
     public string? PortalTrouble { get; init; }
 }
 
+/// <param name="Id">Tells the cluster from an earlier one of the same name.</param>
+/// <param name="Name">The name that routes use for the cluster.</param>
 /// <param name="Revision">The newest revision's number.</param>
-/// <param name="ETag">Of the topology, for If-Match.</param>
+/// <param name="ETag">The topology's version, for If-Match.</param>
+/// <param name="CreatedAt">When the cluster was added to the portal.</param>
 public sealed record ClusterInfo(Guid Id, string Name, long Revision, string ETag, DateTimeOffset CreatedAt);
 
 /// <summary>A node of the topology and what its agent last said.</summary>
 public sealed record NodeStatus
 {
+    /// <value>The node's name.</value>
     public required string Name { get; init; }
 
     /// <value>An agent is enrolled for it.</value>
     public bool Enrolled { get; init; }
 
+    /// <value>The portal can deliver commands and revisions to its agent. A node may serve without that.</value>
     public bool Connected { get; init; }
 
     /// <value>The portal's clock when the report arrived, or when the agent last confirmed its state; null: never.</value>
@@ -96,10 +102,20 @@ public sealed record NodeStatus
     /// <value>When the report's counters and measurements arrived; null: at <see cref="ReportedAt"/>.</value>
     public DateTimeOffset? CountersAt { get; init; }
 
+    /// <value>Its last report, which may be old; null: none.</value>
     public NodeReport? Report { get; init; }
 }
 
 /// <summary>A row of the overview.</summary>
+/// <param name="Cluster">The cluster's name, newest revision and ETag.</param>
+/// <param name="Verdict">The cluster's overall state.</param>
+/// <param name="NodesTotal">How many nodes the topology has.</param>
+/// <param name="NodesUp">How many of them are members of the running cluster.</param>
+/// <param name="AgentsConnected">How many agents are connected to the portal.</param>
+/// <param name="AgentsOnRevision">How many agents report the newest revision.</param>
+/// <param name="Addresses">Each VIP and the node that holds it.</param>
+/// <param name="NewestReport">When a node last reported; null: never.</param>
+/// <param name="LastFailover">The latest move of a group; null: none is known.</param>
 public sealed record ClusterSummary(
     ClusterInfo Cluster,
     Verdict Verdict,
@@ -111,19 +127,22 @@ public sealed record ClusterSummary(
     DateTimeOffset? NewestReport,
     FailoverStory? LastFailover)
 {
+    /// <value>The alerts whose problems last.</value>
     public IReadOnlyList<ClusterAlert> OpenAlerts { get; init; } = [];
 
-    /// <value>The first ten of <see cref="ClusterStatus.Problems"/>.</value>
+    /// <value>The first ten problems of its status.</value>
     public IReadOnlyList<ClusterProblem> Problems { get; init; } = [];
 
-    /// <value>Null: not checked yet.</value>
+    /// <value>Whether it would survive any single failure. Null: not checked yet.</value>
     public FailoverReadiness? Readiness { get; init; }
 }
 
-/// <param name="Node">Null: nobody that we know of.</param>
+/// <param name="Address">The VIP.</param>
+/// <param name="Node">The node that holds it; null: none is known.</param>
 public sealed record AddressOwner(string Address, string? Node);
 
 /// <summary>How things stand, as a word the dashboard has a sentence for, with its particulars.</summary>
-/// <param name="Grade">good, warn, bad or unknown.</param>
+/// <param name="Grade">How well the cluster is: good, warn, bad or unknown.</param>
 /// <param name="Word">healthy, healthy-bare, on-standby, node-lost, no-agent, split, degraded, no-quorum, address-nowhere, address-twice, service-dead, not-served, waiting-for-agents, blind, table-drift.</param>
+/// <param name="Data">Details by name, which depend on the word.</param>
 public sealed record Verdict(string Grade, string Word, IReadOnlyDictionary<string, string> Data);

@@ -25,14 +25,16 @@ public sealed record ConditionReport
     /// <summary>The name of that mark while a standby's test fails. Only a test that passes ends it.</summary>
     public const string StandbyTest = "standby-test";
 
+    /// <value>The group whose placement it affects.</value>
     public required string Group { get; init; }
 
     /// <value>The condition's name; for the kind host, the resource's.</value>
     public required string Name { get; init; }
 
-    /// <value>script, process, systemd, interface, file, host, routing, served or delivery.</value>
+    /// <value>What is checked: script, process, systemd, interface, file, tcp, http, host, routing, served or delivery.</value>
     public required string Kind { get; init; }
 
+    /// <value>Whether it passes on this node.</value>
     public ConditionState State { get; init; }
 
     /// <value>The group may not be placed on this node because of it.</value>
@@ -49,6 +51,7 @@ public sealed record ConditionReport
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 
+    /// <value>When it reached that state.</value>
     public DateTimeOffset Since { get; init; }
 }
 

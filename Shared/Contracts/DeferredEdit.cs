@@ -6,9 +6,11 @@ namespace ClusterPortal.Shared.Contracts;
 public sealed record DeferredEdit(int Unchanged, IReadOnlyList<PreviousResource> Previous);
 
 /// <summary>A resource that runs as an earlier revision declared it.</summary>
-/// <param name="Address">Null unless it is a VIP.</param>
+/// <param name="Name">Its name in that revision.</param>
+/// <param name="Address">Its IP address. Null unless it is a VIP.</param>
 public sealed record PreviousResource(string Name, string? Address)
 {
+    /// <value>It is a director resource, which holds the IPVS table.</value>
     public bool IsDirector { get; init; }
 
     /// <value>The declared resource that differs from it only in its name or position; null: none.</value>

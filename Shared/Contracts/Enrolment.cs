@@ -14,10 +14,15 @@ public sealed record EnrollRequest(string Token, string Node, string PublicKey)
 }
 
 /// <param name="AgentId">Names the agent in later sign-ins.</param>
+/// <param name="ClusterId">The id of the cluster that the node has joined.</param>
+/// <param name="Cluster">That cluster's name.</param>
+/// <param name="Node">The name under which the node is enrolled.</param>
 /// <param name="PortalKey">The key that signs this cluster's revisions, SubjectPublicKeyInfo, base64.</param>
+/// <param name="Keys">The keys that authenticate heartbeats.</param>
 public sealed record EnrollResponse(Guid AgentId, Guid ClusterId, string Cluster, string Node, string PortalKey, KeyRing Keys);
 
 /// <summary><c>POST /api/v1/agents/{agentId}/challenge</c>: the nonce to sign, good for one minute by the portal's clock.</summary>
+/// <param name="Nonce">The value that the agent signs with its private key.</param>
 public sealed record ChallengeResponse(string Nonce);
 
 /// <summary>

@@ -1,5 +1,6 @@
 namespace ClusterPortal.Shared.Contracts;
 
+/// <param name="Events">The matching events, newest first.</param>
 /// <param name="Cursor">For the page after this; null at the end.</param>
 public sealed record EventPage(IReadOnlyList<ClusterEvent> Events, string? Cursor);
 

@@ -1,7 +1,7 @@
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>Whether a cluster would survive the loss of any one node or heartbeat path, by the agents' own decisions.</summary>
-/// <param name="Word">survives, at-risk, not-running, incomplete or no-groups.</param>
+/// <param name="Word">The result: survives, at-risk, not-running, incomplete or no-groups.</param>
 /// <param name="Failures">How many single failures there are.</param>
 /// <param name="Checked">How many of them were simulated to their end; fewer in a very large cluster.</param>
 /// <param name="Risks">The failures that it would not survive.</param>
@@ -28,7 +28,7 @@ public sealed record FailoverReadiness(string Word, int Failures, int Checked, I
     /// <value>The cluster has changed since, and a new result is due.</value>
     public bool Outdated { get; init; }
 
-    /// <value>good, warn or unknown.</value>
+    /// <value>How reassuring the result is: good, warn or unknown.</value>
     public string Grade => this switch
     {
         { Outdated: true } => "unknown",

@@ -1,7 +1,7 @@
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>Why a group would not fail over by itself.</summary>
-/// <param name="Reason">one-node, no-quorum or no-fencing.</param>
+/// <param name="Reason">What prevents the failover: one-node, no-quorum or no-fencing.</param>
 /// <param name="Nodes">The nodes whose failure it would not survive.</param>
 public sealed record FailoverRisk(string Reason, IReadOnlyList<string> Nodes)
 {

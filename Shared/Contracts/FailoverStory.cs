@@ -6,19 +6,25 @@ public sealed record FailoverStory
     /// <value>The id of the event that began it.</value>
     public required long Id { get; init; }
 
+    /// <value>The group that moved.</value>
     public required string Group { get; init; }
 
+    /// <value>The group's VIPs.</value>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
+    /// <value>The node that ran it before; null: none is known.</value>
     public string? From { get; init; }
 
+    /// <value>The node that takes it over; null: none yet.</value>
     public string? To { get; init; }
 
-    /// <value>An <see cref="OrderCause"/>, or lease-lost, quorum-lost, restart or shutdown.</value>
+    /// <value>Why it moved: <see cref="OrderCause"/>, lease-lost, quorum-lost, restart or shutdown.</value>
     public required string Cause { get; init; }
 
+    /// <value>When the first event of the failover happened.</value>
     public required DateTimeOffset StartedAt { get; init; }
 
+    /// <value>The failover is over.</value>
     public bool Finished { get; init; }
 
     /// <value>The gap that a probe measured: 0 if it lost nothing, null if none watched.</value>
@@ -27,22 +33,27 @@ public sealed record FailoverStory
     /// <value>The measured gap, or without one an estimate from the nodes' events; null: unknown, or the move has not ended.</value>
     public double? DowntimeMs { get; init; }
 
+    /// <value>The steps so far, in order.</value>
     public IReadOnlyList<FailoverPhase> Phases { get; init; } = [];
 
+    /// <value>The bands of its timeline.</value>
     public IReadOnlyList<FailoverLane> Lanes { get; init; } = [];
 
     /// <value>The plan's reasons when the group was placed.</value>
     public IReadOnlyList<CandidateReport> Candidates { get; init; } = [];
 }
 
-/// <param name="Phase">detect, agree, wait, stop, take-over, announce, first-answer.</param>
+/// <param name="Phase">The step of the failover: detect, agree, wait, stop, take-over, announce, first-answer.</param>
 /// <param name="Event">The event that ended the phase; its sentence tells what happened.</param>
 /// <param name="SaidBy">Nodes that said it.</param>
+/// <param name="AtMs">When the phase ended, counted from the start of the failover.</param>
+/// <param name="TookMs">How long the phase lasted.</param>
 public sealed record FailoverPhase(string Phase, ClusterEvent Event, IReadOnlyList<string> SaidBy, double AtMs, double TookMs);
 
 /// <summary>A band of the time line: one for each node, the heartbeats, the coordinator, each address, the clients.</summary>
-/// <param name="Kind">node, heartbeats, coordinator, address, clients.</param>
+/// <param name="Kind">What the band shows: node, heartbeats, coordinator, address, clients.</param>
 /// <param name="Name">The node, the address; empty for the others.</param>
+/// <param name="Spans">What the band shows over time.</param>
 public sealed record FailoverLane(string Kind, string Name, IReadOnlyList<FailoverSpan> Spans);
 
 /// <param name="State">
@@ -50,5 +61,6 @@ public sealed record FailoverLane(string Kind, string Name, IReadOnlyList<Failov
 /// have stopped); clients: gap.
 /// </param>
 /// <param name="Label">What is written on it: a node's name, a view, a gap.</param>
-/// <param name="ToMs">Null: still going on.</param>
+/// <param name="FromMs">When it began, counted from the start of the failover.</param>
+/// <param name="ToMs">When it ended. Null: still going on.</param>
 public sealed record FailoverSpan(string State, string Label, double FromMs, double? ToMs);

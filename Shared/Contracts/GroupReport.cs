@@ -4,14 +4,17 @@ namespace ClusterPortal.Shared.Contracts;
 
 public sealed record GroupReport
 {
+    /// <value>The group's name.</value>
     public required string Group { get; init; }
 
+    /// <value>Where the group stands on this node.</value>
     public GroupState State { get; init; }
 
     /// <value>A peer whose heartbeats say that it runs the group. Only for use inside the agent.</value>
     [JsonIgnore]
     public string? RunningPeer { get; init; }
 
+    /// <value>Its failures on this node that count towards migrationThreshold. A cleanup clears them.</value>
     public int FailCount { get; init; }
 
     /// <value>The resource that failed last; null without failures, or if an earlier agent process counted them.</value>
@@ -47,10 +50,13 @@ public sealed record GroupReport
 /// <summary>A resource of a group on this node, by the word of its own kind. Addresses and tables are told apart.</summary>
 public sealed record ResourceReport
 {
+    /// <value>The resource's name.</value>
     public required string Resource { get; init; }
 
+    /// <value>The group that contains it.</value>
     public required string Group { get; init; }
 
+    /// <value>Where the resource stands on this node.</value>
     public GroupState State { get; init; }
 
     /// <value>True: it counts as started, but its monitor has found the fault in <see cref="Detail"/>. Otherwise null.</value>
@@ -84,8 +90,10 @@ public enum GroupState
 
 public sealed record AddressReport
 {
+    /// <value>The VIP.</value>
     public required string Address { get; init; }
 
+    /// <value>The network interface on which this node sets it.</value>
     public string? Interface { get; init; }
 
     /// <value>The kernel has it.</value>
@@ -97,5 +105,6 @@ public sealed record AddressReport
     /// <value>True: it belongs to an active-active group, so other nodes hold it too.</value>
     public bool? Anycast { get; init; }
 
+    /// <value>How long the VIP filter stays open unless the lease is renewed.</value>
     public double? GateRemainingMs { get; init; }
 }

@@ -12,12 +12,13 @@ public sealed record Impact(string Kind, string Subject, string Effect, string M
     /// <value>The group that holds it now.</value>
     public string? Group { get; init; }
 
+    /// <value>The node that serves it now.</value>
     public string? From { get; init; }
 
-    /// <value>Null: it would be served nowhere.</value>
+    /// <value>The node that would serve it. Null: it would be served nowhere.</value>
     public string? To { get; init; }
 
-    /// <value>From measured start and stop times. Null: unknown, or it stops for good.</value>
+    /// <value>The expected interruption, from measured start and stop times. Null: unknown, or it stops for good.</value>
     public double? DowntimeMs { get; init; }
 }
 

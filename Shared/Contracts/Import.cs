@@ -9,6 +9,7 @@ public sealed record ImportRequest
     /// <value>The new cluster's name.</value>
     public required string Name { get; init; }
 
+    /// <value>The predecessor's configuration files, and those that they include.</value>
     public required IReadOnlyList<ImportFile> Files { get; init; }
 
     /// <value>file: as the files have it. default: the product's faster timing. <c>file</c> by default.</value>
@@ -29,6 +30,8 @@ public sealed record ImportRequest
 /// <param name="Mode">Unix permissions as octal text, when known.</param>
 public sealed record ImportFile(string Name, byte[] Content, string? Mode = null);
 
+/// <param name="Name">The server's node name, as in <c>uname -n</c>.</param>
+/// <param name="Address">Its IP address, as the files have it.</param>
 public sealed record ImportVoter(string Name, string Address);
 
 /// <summary>What an import understood: every line accounted for, and the topology that comes of it.</summary>
@@ -40,11 +43,13 @@ public sealed record ImportReport
     /// <value>Values that the files lack; <see cref="ImportRequest.Answers"/> gives them.</value>
     public IReadOnlyList<ImportQuestion> Questions { get; set; } = [];
 
+    /// <value>Every line of every file, and what became of it.</value>
     public required IReadOnlyList<ImportLine> Lines { get; init; }
 
-    /// <value>Null when an error forbids it.</value>
+    /// <value>The result. Null when an error forbids it.</value>
     public ClusterTopology? Topology { get; init; }
 
+    /// <value>Errors and warnings about the resulting topology.</value>
     public IReadOnlyList<ValidationProblem> Problems { get; init; } = [];
 
     /// <value>What the import chose by itself, as words with particulars the dashboard has sentences for.</value>
@@ -58,9 +63,11 @@ public sealed record ImportReport
 }
 
 /// <summary>One line of one file. Blank lines and comments are <see cref="ImportOutcome.Empty"/>.</summary>
-/// <param name="Line">From 1.</param>
+/// <param name="File">The name of the imported file.</param>
+/// <param name="Line">The line's number, from 1.</param>
 /// <param name="Column">From 1: where an error or a warning lies.</param>
 /// <param name="Text">The line as it was, without its end; secrets blotted out.</param>
+/// <param name="Outcome">What the import made of the line.</param>
 /// <param name="Message">In English: what became of it, or what is wrong and what to do.</param>
 public sealed record ImportLine(string File, int Line, int Column, string Text, ImportOutcome Outcome, string Message)
 {
@@ -90,7 +97,8 @@ public enum ImportOutcome
     [JsonStringEnumMemberName("error")] Error,
 }
 
-/// <param name="Word">quorum-majority, quorum-two-node, new-key, timing-file, timing-default, …</param>
+/// <param name="Word">A stable name for the choice: quorum-majority, quorum-two-node, new-key, timing-file, timing-default, …</param>
+/// <param name="Message">What the import chose, in English.</param>
 public sealed record ImportNote(string Word, string Message)
 {
     /// <value>The message, to be told in other languages; null where it came as text.</value>
@@ -134,5 +142,7 @@ public sealed record ValidationProblem(string Pointer, string Code, string Messa
 
 /// <summary>One difference of two documents.</summary>
 /// <param name="Pointer">JSON pointer; list entries by name where they have one: <c>/nodes/web1/priority</c>.</param>
-/// <param name="Change">added, removed, changed.</param>
+/// <param name="Change">What happened to the value: added, removed or changed.</param>
+/// <param name="Before">The old value as text; null if it was added.</param>
+/// <param name="After">The new value as text; null if it was removed.</param>
 public sealed record TopologyChange(string Pointer, string Change, string? Before, string? After);

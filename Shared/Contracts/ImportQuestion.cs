@@ -4,6 +4,7 @@ namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A value that the imported files lack.</summary>
 /// <param name="Key">Its key in <see cref="ImportRequest.Answers"/>, such as <c>address.lb2</c>.</param>
+/// <param name="Kind">What sort of value answers it.</param>
 /// <param name="Message">The question, in English.</param>
 public sealed record ImportQuestion(string Key, ImportQuestionKind Kind, string Message)
 {

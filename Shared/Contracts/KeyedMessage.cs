@@ -16,7 +16,7 @@ public sealed record KeyedMessage
     /// <value>Text that is never translated.</value>
     public static KeyedMessage Verbatim { get; } = new();
 
-    /// <value>e.g. <c>rollout.waiting-for-node</c>.</value>
+    /// <value>Names the message whatever its wording, such as <c>rollout.waiting-for-node</c>.</value>
     public string? Key { get; init; }
 
     /// <value>The values for {0}, {1} and so on: texts or nested messages.</value>

@@ -39,7 +39,13 @@ public enum EventSeverity
 
 /// <summary>An event as the portal stores and shows it.</summary>
 /// <param name="Id">Rises with each stored event of the portal: the cursor.</param>
+/// <param name="Cluster">The cluster's name.</param>
 /// <param name="Node">The node that said it; <c>portal</c> for the portal itself.</param>
+/// <param name="Order">A logical clock in microseconds. It sorts the events of all nodes so that a cause precedes its effect.</param>
+/// <param name="At">When it happened, by the clock of its node.</param>
+/// <param name="Kind">What happened, as a stable word such as <c>node-dead</c>. The manual lists them.</param>
+/// <param name="Severity">How much attention it needs.</param>
+/// <param name="Data">Details by name, which depend on the kind.</param>
 public sealed record ClusterEvent(
     long Id,
     string Cluster,

@@ -3,8 +3,10 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>One node's own picture of the cluster at one moment: what it sees, runs and holds. Durations are as of <see cref="At"/>.</summary>
 public sealed record NodeReport
 {
+    /// <value>The reporting node.</value>
     public required string Node { get; init; }
 
+    /// <value>Tells this run of the agent from earlier ones.</value>
     public required string Incarnation { get; init; }
 
     /// <value>Rises with every report of one incarnation.</value>
@@ -13,8 +15,10 @@ public sealed record NodeReport
     /// <value>The node's wall clock, for display only.</value>
     public required DateTimeOffset At { get; init; }
 
+    /// <value>The release of the node's agent.</value>
     public required string AgentVersion { get; init; }
 
+    /// <value>How long the agent has been running.</value>
     public long UptimeMs { get; init; }
 
     /// <value>The most groups that this agent supports; null: 64, as in the first release.</value>
@@ -23,37 +27,46 @@ public sealed record NodeReport
     /// <value>The watchdog resets the machine this long after it was last fed; null: none, or an agent of the first release.</value>
     public long? WatchdogMs { get; init; }
 
+    /// <value>The revision of the topology that the node uses.</value>
     public long RevisionNumber { get; init; }
 
+    /// <value>That revision's hash.</value>
     public string RevisionHash { get; init; } = "";
 
+    /// <value>Its partition, quorum and lease.</value>
     public MembershipReport Membership { get; init; } = new();
 
+    /// <value>How it hears each other node.</value>
     public IReadOnlyList<PeerReport> Peers { get; init; } = [];
 
+    /// <value>The state of the groups on this node.</value>
     public IReadOnlyList<GroupReport> Groups { get; init; } = [];
 
     /// <value>The coordinator's plan with its reasons; empty elsewhere.</value>
     public IReadOnlyList<PlacementReport> Placement { get; init; } = [];
 
+    /// <value>The state of the VIPs on this node.</value>
     public IReadOnlyList<AddressReport> Addresses { get; init; } = [];
 
+    /// <value>Its IPVS table.</value>
     public TableReport Table { get; init; } = new();
 
+    /// <value>Its latest health check of each real server.</value>
     public IReadOnlyList<CheckReport> Checks { get; init; } = [];
 
+    /// <value>Whether it reaches each ping group.</value>
     public IReadOnlyList<PingReport> Pings { get; init; } = [];
 
     /// <value>What this node sees when it tests the VIPs as a client; null: an agent before 0.4.0.</value>
     public IReadOnlyList<VipObservation>? Observations { get; init; }
 
-    /// <value>For the VIPs that it holds; null: it has seen no client lately.</value>
+    /// <value>How clients' connections to its VIPs fare; null: it has seen no client lately.</value>
     public IReadOnlyList<TrafficReport>? Traffic { get; init; }
 
-    /// <value>Null: it may hold no VIP, has too many routes to compare, or is an agent before 0.5.0.</value>
+    /// <value>Its routes. Null: it may hold no VIP, has too many routes to compare, or is an agent before 0.5.0.</value>
     public IReadOnlyList<RouteReport>? Routes { get; init; }
 
-    /// <value>Null: the node may hold no routed VIP.</value>
+    /// <value>The state of its BGP daemon. Null: the node may hold no routed VIP.</value>
     public RoutingReport? Routing { get; init; }
 
     /// <value>The probe ports and attached VIPs of the groups that run here; null: none.</value>
@@ -80,7 +93,7 @@ public sealed record NodeReport
     /// <value>Whether the fence devices of the other nodes would answer this one.</value>
     public IReadOnlyList<FenceReport> FenceDevices { get; init; } = [];
 
-    /// <value>e.g. packets with a bad tag, replayed, of another cluster; late loops; by name.</value>
+    /// <value>The agent's counters by name, such as those of rejected packets and late loops.</value>
     public IReadOnlyDictionary<string, long> Counters { get; init; } = new SortedDictionary<string, long>(StringComparer.Ordinal);
 
     /// <value>How late the agent's loop met its deadlines, since its start: what a busy or paused machine does to its heartbeats.</value>
@@ -101,7 +114,7 @@ public sealed record NodeReport
     /// <value>What the agent finds out about its machine, looked at once a minute.</value>
     public IReadOnlyList<PreflightFinding> Preflight { get; init; } = [];
 
-    /// <value>Null: the node does not observe, and has no predecessor to hand back to.</value>
+    /// <value>The progress of a take-over. Null: the node does not observe, and has no predecessor to hand back to.</value>
     public CutOverReport? CutOver { get; init; }
 }
 
@@ -109,10 +122,16 @@ public sealed record NodeReport
 /// <param name="Count">Deadlines met that late.</param>
 public sealed record LatenessBucket(double? UpToMs, long Count);
 
+/// <param name="Device">The fence device's name.</param>
+/// <param name="Ok">The device passed this node's test.</param>
 /// <param name="Detail">Why it would not work.</param>
+/// <param name="At">When it was tested.</param>
 public sealed record FenceReport(string Device, bool Ok, string Detail, DateTimeOffset At)
 {
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 }
 
+/// <param name="Group">The ping group's name.</param>
+/// <param name="Reachable">At least one of its addresses answers.</param>
+/// <param name="RoundTripMs">How long an answer took; null: not measured.</param>
 public sealed record PingReport(string Group, bool Reachable, double? RoundTripMs);

@@ -3,9 +3,10 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>Why a group is where it is.</summary>
 public sealed record PlacementReport
 {
+    /// <value>The group's name.</value>
     public required string Group { get; init; }
 
-    /// <value>Null: nowhere.</value>
+    /// <value>The node that should run it. Null: nowhere.</value>
     public string? Target { get; init; }
 
     /// <value>The target of a move that is in force, even while that node is ruled out. Agents before 0.3.0 give none.</value>
@@ -20,15 +21,16 @@ public sealed record PlacementReport
     /// <value>For a wait until a lease expires: the time left, rounded up to seconds. Agents before 0.3.0 give none.</value>
     public long? WaitRemainingMs { get; init; }
 
-    /// <value>While the group moves or waits: why, as an <see cref="OrderCause"/>. Agents before 0.3.0 give none.</value>
+    /// <value>Why the group moves or waits: <see cref="OrderCause"/>. Agents before 0.3.0 give none.</value>
     public string? Cause { get; init; }
 
     /// <value>What would let the group run, the least first: any one is enough. Empty where nothing is needed, or only time.</value>
     public IReadOnlyList<RemedyReport> Remedies { get; init; } = [];
 
+    /// <value>Each node, and why it was or was not chosen.</value>
     public IReadOnlyList<CandidateReport> Candidates { get; init; } = [];
 
-    /// <value>Null: the group fails over by itself, or the coordinator is too old to tell.</value>
+    /// <value>Why it would not fail over. Null: the group fails over by itself, or the coordinator is too old to tell.</value>
     public FailoverRisk? Risk { get; init; }
 }
 
@@ -37,12 +39,14 @@ public sealed record PlacementReport
 /// online, cleanup, confirm-fenced, end-maintenance, restore-gateway, power-on (node); votes (count); enable; start-group (group);
 /// allow-node, enroll; fix-condition, fix-host, drbd-accept-copy (node, group).
 /// </param>
-/// <param name="Node">Where.</param>
+/// <param name="Node">The node to act on.</param>
 /// <param name="Group">For cleanup: this group; for start-group: the other one; for restore-gateway: the ping group.</param>
 /// <param name="Count">For votes: how many are missing.</param>
 public sealed record RemedyReport(string Action, string? Node = null, string? Group = null, int? Count = null);
 
-/// <param name="Verdict">chosen, possible, ruled-out.</param>
+/// <param name="Node">The node that was considered for the group.</param>
+/// <param name="Verdict">What placement decided about the node: chosen, possible or ruled-out.</param>
+/// <param name="Score">The node's score for the group. A higher one is preferred.</param>
 /// <param name="Reason">Word: preferred, sticky, lower-score, not-member, standby, maintenance, no-role, failed, constraint, ping-lost,
 /// disabled, not-preferred, condition, host, not-ready, retry.</param>
 public sealed record CandidateReport(string Node, string Verdict, int? Score, string Reason)

@@ -1,5 +1,7 @@
 namespace ClusterPortal.Shared.Contracts;
 
+/// <param name="Name">The user or token that is signed in.</param>
+/// <param name="Role">viewer, operator or admin.</param>
 public sealed record PortalUser(string Name, string Role)
 {
     /// <value>The clusters to which the role is limited. Absent: the whole portal.</value>

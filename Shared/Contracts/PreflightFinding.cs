@@ -2,7 +2,7 @@ namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>Whether a machine is ready to be a node.</summary>
 /// <param name="Check">One of <see cref="PreflightCheck"/>.</param>
-/// <param name="Grade">good, warn or bad.</param>
+/// <param name="Grade">The result of the check: good, warn or bad.</param>
 /// <param name="Detail">What was found and what to do, in English.</param>
 public sealed record PreflightFinding(string Check, string Grade, string Detail)
 {

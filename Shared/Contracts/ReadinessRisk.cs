@@ -3,9 +3,11 @@ using System.Text.Json.Serialization;
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A single failure that a cluster would not survive.</summary>
-/// <param name="Failure">node, path or condition.</param>
+/// <param name="Failure">What fails: node, path, condition or router.</param>
 /// <param name="Name">The node, heartbeat path or condition that fails.</param>
-/// <param name="Effect">outage (groups run nowhere), split-brain (groups run twice) or no-real-server (services have none left).</param>
+/// <param name="Effect">
+/// What would follow: outage (groups run nowhere), split-brain (groups run twice) or no-real-server (services have none left).
+/// </param>
 /// <param name="Affected">The groups; for no-real-server the virtual services.</param>
 /// <param name="Reason">A stable word; docs/dashboard.md lists them.</param>
 /// <param name="Message">What would happen, in English.</param>

@@ -40,6 +40,7 @@ public sealed record KeyRing
     /// <value>The key that signs what is sent.</value>
     public required byte SendWith { get; init; }
 
+    /// <value>Every key that is accepted; more than one during a rotation.</value>
     public required IReadOnlyList<HeartbeatKey> Keys { get; init; }
 
     /// <value>Rises with each change of the ring, because key ids are reused. 0: written by the first release.</value>

@@ -16,6 +16,7 @@ public sealed record RoutingReport(
 }
 
 /// <param name="Name">BIRD's protocol name, or FRR's neighbour.</param>
+/// <param name="Neighbour">The router at the other end of the session.</param>
 /// <param name="State">The BGP state in the daemon's words.</param>
 public sealed record PeeringReport(string Name, string Neighbour, string State)
 {

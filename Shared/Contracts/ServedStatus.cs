@@ -5,14 +5,16 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>Whether a VIP or virtual service answers the nodes that test it through the network.</summary>
 public sealed record ServedStatus
 {
+    /// <value>The group that holds the VIP.</value>
     public required string Group { get; init; }
 
-    /// <value>Null: a virtual service with a firewall mark, in a group without a VIP.</value>
+    /// <value>The tested VIP. Null: a virtual service with a firewall mark, in a group without a VIP.</value>
     public string? Address { get; init; }
 
-    /// <value>Null: this is about the VIP itself.</value>
+    /// <value>The virtual service's name. Null: this is about the VIP itself.</value>
     public string? Service { get; init; }
 
+    /// <value>What the tests of all nodes and probes add up to.</value>
     public required ServedState State { get; init; }
 
     /// <value>What shows that it is served; null: it is not, or nobody can tell.</value>

@@ -5,12 +5,14 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>The director's table.</summary>
 public sealed record TableReport
 {
+    /// <value>Where the table is kept, if the node has one.</value>
     public TableKind Kind { get; init; }
 
     /// <value>True: the table is in memory, and the demo's forwarder balances all its services with nftables.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Forwarded { get; init; }
 
+    /// <value>The virtual services in the table.</value>
     public IReadOnlyList<ServiceReport> Services { get; init; } = [];
 
     /// <value>What others changed, field by field: <c>192.168.2.254:80, server 192.168.2.250:80: weight is 5, wanted 1</c>.</value>
@@ -45,20 +47,22 @@ public enum TableKind
 /// <summary>A row of <c>ipvsadm -Ln</c> with what is behind it.</summary>
 public sealed record ServiceReport
 {
-    /// <value>As in the topology; null for a foreign one.</value>
+    /// <value>Its name in the topology; null for a service that someone else added.</value>
     public string? Name { get; init; }
 
     /// <value>TCP, UDP, SCTP or FWM.</value>
     public required string Protocol { get; init; }
 
-    /// <value>address:port, [address]:port or the mark.</value>
+    /// <value>What clients connect to: address:port, [address]:port or the mark.</value>
     public required string Local { get; init; }
 
+    /// <value>The IPVS scheduler in use, such as wlc.</value>
     public required string Scheduler { get; init; }
 
-    /// <value>As ipvsadm prints them after the scheduler.</value>
+    /// <value>Its options, as ipvsadm prints them after the scheduler.</value>
     public string Flags { get; init; } = "";
 
+    /// <value>Its traffic counters and rates.</value>
     public Ipvs.IpvsStatistics? Statistics { get; init; }
 
     /// <value>When the counters were read, by the clock of <see cref="NodeReport.At"/>: in a large table many seconds before that.</value>
@@ -69,24 +73,31 @@ public sealed record ServiceReport
 
     public IReadOnlyList<KeyedMessage?>? KeyedRefused { get => KeyedText.Of(Refused); init => Refused = KeyedText.Link(Refused, value); }
 
+    /// <value>The real servers that are in the table now.</value>
     public IReadOnlyList<DestinationReport> Destinations { get; init; } = [];
 }
 
 public sealed record DestinationReport
 {
+    /// <value>The real server, as address:port.</value>
     public required string Remote { get; init; }
 
-    /// <value>Route, Masq, Tunnel or Local.</value>
+    /// <value>The forwarding method as ipvsadm prints it: Route, Masq, Tunnel or Local.</value>
     public required string Forward { get; init; }
 
+    /// <value>Its weight in the table now. With 0 it gets no new clients.</value>
     public uint Weight { get; init; }
 
+    /// <value>Established connections (ipvsadm: ActiveConn).</value>
     public uint ActiveConnections { get; init; }
 
+    /// <value>Connections in any other state (ipvsadm: InActConn).</value>
     public uint InactiveConnections { get; init; }
 
+    /// <value>Persistence entries that tie clients to it (ipvsadm: PersistConn).</value>
     public uint PersistentConnections { get; init; }
 
+    /// <value>Its traffic counters and rates.</value>
     public Ipvs.IpvsStatistics? Statistics { get; init; }
 
     /// <value>It is the fallback server.</value>
@@ -99,21 +110,25 @@ public sealed record CheckReport
     /// <value>The virtual service's name.</value>
     public required string Service { get; init; }
 
-    /// <value>address:port.</value>
+    /// <value>The checked server, as address:port.</value>
     public required string RealServer { get; init; }
 
+    /// <value>What the director concludes from the latest checks.</value>
     public CheckState State { get; init; }
 
     /// <value>Since when it has been in that state.</value>
     public DateTimeOffset? Since { get; init; }
 
+    /// <value>When the latest check ran.</value>
     public DateTimeOffset? At { get; init; }
 
+    /// <value>How long the latest check took.</value>
     public double DurationMs { get; init; }
 
+    /// <value>Failed checks since the last success.</value>
     public int FailuresInARow { get; init; }
 
-    /// <value>e.g. <c>http 200</c>, <c>connection refused</c>, at most 200 characters.</value>
+    /// <value>The result in at most 200 characters, such as <c>http 200</c> or <c>connection refused</c>.</value>
     public string Detail { get; init; } = "";
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
@@ -121,7 +136,7 @@ public sealed record CheckReport
     /// <value>After a failure: what the server said last, made readable, at most 200 characters.</value>
     public string? Said { get; init; }
 
-    /// <value>Null: it showed no certificate.</value>
+    /// <value>When the server's TLS certificate expires. Null: it showed no certificate.</value>
     public DateTimeOffset? CertificateEnds { get; init; }
 }
 

@@ -1,7 +1,9 @@
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>What the owner's kernel shows about the latest TCP connections of clients to one port of a VIP.</summary>
-/// <param name="Port">0: the ports that no check or virtual service names.</param>
+/// <param name="Group">The group that holds the VIP.</param>
+/// <param name="Address">The VIP.</param>
+/// <param name="Port">The TCP port. 0: the ports that no check or virtual service names.</param>
 public sealed record TrafficReport(string Group, string Address, int Port)
 {
     /// <value>New connections get an answer.</value>
@@ -18,7 +20,8 @@ public sealed record TrafficReport(string Group, string Address, int Port)
 }
 
 /// <summary>One route of a node that may hold a VIP.</summary>
-/// <param name="Network">Such as <c>0.0.0.0/0</c>.</param>
+/// <param name="Network">The destination, such as <c>0.0.0.0/0</c>.</param>
+/// <param name="Gateway">The next hop; null: it has none.</param>
 public sealed record RouteReport(string Network, string? Gateway)
 {
     /// <value>A blackhole, unreachable or prohibit route.</value>

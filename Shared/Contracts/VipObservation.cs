@@ -3,8 +3,12 @@ using System.Text.Json.Serialization;
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>What one test shows a node about some VIPs of a group. VIPs with the same result share an entry.</summary>
+/// <param name="Group">The group that holds the VIPs.</param>
+/// <param name="Test">How the node tests them.</param>
+/// <param name="State">The test's result.</param>
 public sealed record VipObservation(string Group, ClientTest Test, ObservationState State)
 {
+    /// <value>The VIPs with this result.</value>
     public IReadOnlyList<string> Addresses { get; set; } = [];
 
     /// <value>The virtual service whose client check this is; null: the test is the group's.</value>

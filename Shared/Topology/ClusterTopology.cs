@@ -2,9 +2,11 @@ namespace ClusterPortal.Shared.Topology;
 
 /// <summary>
 /// All that a user declares about one cluster: the document that is validated, versioned, signed and pushed to the agents.
-/// The same form travels by REST, import, export, revision and diff. Nobody changes one that was handed on: properties with a default
-/// have a setter only because generated serializers give init-only ones <c>default</c> where a document does not name them.
 /// </summary>
+/// <remarks>
+/// Nobody changes one that was handed on: properties with a default have a setter only because generated serializers give init-only ones
+/// <c>default</c> where a document does not name them.
+/// </remarks>
 public sealed record ClusterTopology
 {
     /// <value>The cluster's name: letters, digits, dot, hyphen; unique in the portal.</value>

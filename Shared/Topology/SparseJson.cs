@@ -1,7 +1,5 @@
 using System.Collections;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization.Metadata;
 
 namespace ClusterPortal.Shared.Topology;
 
@@ -29,25 +27,14 @@ public static class SparseJson
         {
             var type = CanonicalJson.Model.Options.GetTypeInfo(value.GetType());
             if (!defaults.TryGetValue(type.Type, out var unset))
-                defaults[type.Type] = unset = Unset(type, members);
+                defaults[type.Type] = unset = FieldDefaults.Unset(type);
             foreach (var field in type.Properties.Where(field => members.ContainsKey(field.Name)))
             {
-                if (!IsRequired(field) && JsonNode.DeepEquals(members[field.Name], unset[field.Name]))
+                if (!FieldDefaults.IsRequired(field) && JsonNode.DeepEquals(members[field.Name], unset[field.Name]))
                     members.Remove(field.Name);
                 else
                     Prune(members[field.Name], field.Get?.Invoke(value), defaults);
             }
         }
     }
-
-    /// <summary>What the reader makes of an object that has only its required fields.</summary>
-    private static JsonObject Unset(JsonTypeInfo type, JsonObject example)
-    {
-        var required = type.Properties.Where(IsRequired)
-            .Select(field => KeyValuePair.Create(field.Name, example[field.Name]?.DeepClone()));
-        return JsonSerializer.SerializeToNode(new JsonObject(required).Deserialize(type), type)!.AsObject();
-    }
-
-    private static bool IsRequired(JsonPropertyInfo field) =>
-        field.IsRequired || field.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false };
 }

@@ -13,6 +13,13 @@ public static class TopologySchema
     /// <summary>The schema as indented JSON.</summary>
     public static string Text => Made.Value;
 
+    /// <summary>What a field of the topology means; null for a field of anything else.</summary>
+    public static string? DescriptionOf(JsonPropertyInfo field)
+    {
+        ArgumentNullException.ThrowIfNull(field);
+        return TopologyDescriptions.Of(field.DeclaringType, field.Name);
+    }
+
     private static string Make()
     {
         var schema = CanonicalJson.Model.GetJsonSchemaAsNode(new JsonSchemaExporterOptions { TreatNullObliviousAsNonNullable = true, TransformSchemaNode = Describe }).AsObject();
@@ -25,11 +32,17 @@ public static class TopologySchema
     {
         if (node is not JsonObject schema)
             return node;
-        if (context.PropertyInfo is { } property && TopologyDescriptions.Of(property.DeclaringType, property.Name) is { } description)
+        if (context.PropertyInfo is { } property && DescriptionOf(property) is { } description)
             schema.Insert(0, "description", description);
         // A null is never written, and refused when it is read for a property that has a default.
         if (context.PropertyInfo is null && context.TypeInfo.Kind is JsonTypeInfoKind.Object && !schema.ContainsKey("title"))
             schema.Insert(0, "title", TopologyDescriptions.Title(context.TypeInfo.Type));
+        if (schema["properties"] is JsonObject fields)
+        {
+            foreach (var (name, value) in FieldDefaults.Of(context.TypeInfo))
+                fields[name]!["default"] = value;
+        }
+
         return schema;
     }
 }

@@ -6,6 +6,7 @@ using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using static ClusterPortal.Client.Tests.SampleAnswers;
 
 namespace ClusterPortal.Client.Tests;
 
@@ -141,21 +142,5 @@ public sealed class RecipeTests : Circuit
             page.FindAll("fieldset input")[i].Input(text);
         Assert.Equal("Nodes 2: Address, second path", Assert.Single(page.FindAll("[aria-invalid]")).GetAttribute("aria-label"));
         Assert.Equal("No second heartbeat path", page.Find(".checklist .warn").TextContent);
-    }
-
-    private static RecipeAnswers Answered(Recipe recipe, ForwardingMethod forwarding = ForwardingMethod.Gate, bool servers = true)
-    {
-        var answers = new RecipeAnswers { Name = "test", Forwarding = forwarding };
-        if (!recipe.OffersWitness)
-            answers.Hosts.Add(new());
-        foreach (var (i, machine) in answers.Hosts.Append(answers.Witness).Concat(servers ? answers.Servers : []).Index())
-        {
-            (machine.Name, machine.Address, machine.Bmc) = ($"n{i}", $"192.0.2.1{i + 1}", $"203.0.113.1{i}");
-            machine.SecondAddress = $"10.0.0.1{i}";
-        }
-
-        foreach (var question in recipe.Fields(answers).Where(f => f.Default.Length == 0))
-            answers.Set(question, question.Example.Length > 0 ? question.Example : "word");
-        return answers;
     }
 }

@@ -6,6 +6,7 @@ using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Tests.Accounts;
+using ClusterPortal.Server.Tests.Contract;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing;
@@ -194,7 +195,9 @@ public sealed partial class AccessTests(PortalFixture portal)
         return answer.StatusCode;
     }
 
-    private HttpClient Browser() => new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = true }) { BaseAddress = portal.Address };
+    private HttpClient Browser() => new(new DescribedResponses(
+        new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = true }))
+    { BaseAddress = portal.Address };
 
     private async Task<HttpClient> SignedInAsync(string name, string role)
     {

@@ -83,6 +83,7 @@ public sealed class LiveTests(PortalFixture portal)
         Assert.Equal([EventKind.PathUp, EventKind.PathUp], await NextAsync(items, 2));
         await agent.EventsAsync(TestAgent.Event(3, EventKind.PathDown));
         Assert.Equal([EventKind.PathDown], await NextAsync(items, 1));
+        Contract.DescribedResponses.CheckEvent(answer, items.Current.Data);
     }
 
     [Fact]

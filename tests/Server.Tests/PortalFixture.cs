@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Tests.Contract;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Hosting;
@@ -84,7 +85,8 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
     /// <summary>As an admin, by the token of the bootstrap file.</summary>
     public HttpClient Admin() => With(_token);
 
-    public HttpClient Anonymous() => new(new SocketsHttpHandler { AllowAutoRedirect = false, Expect100ContinueTimeout = Wait.Patience })
+    public HttpClient Anonymous() => new(new DescribedResponses(
+        new SocketsHttpHandler { AllowAutoRedirect = false, Expect100ContinueTimeout = Wait.Patience }))
     {
         BaseAddress = Address,
         Timeout = TimeSpan.FromSeconds(100),

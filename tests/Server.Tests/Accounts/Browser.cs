@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using ClusterPortal.Server.Tests.Contract;
 
 namespace ClusterPortal.Server.Tests.Accounts;
 
@@ -25,7 +26,7 @@ public sealed partial class Browser : IDisposable
                 return new NetworkStream(socket, ownsSocket: true);
             },
         };
-        Http = new HttpClient(handler) { BaseAddress = portal };
+        Http = new HttpClient(new DescribedResponses(handler)) { BaseAddress = portal };
         Http.DefaultRequestHeaders.Add("X-Requested-With", "ClusterPortal");
     }
 

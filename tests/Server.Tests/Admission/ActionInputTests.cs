@@ -63,7 +63,7 @@ public sealed class ActionInputTests(PortalFixture portal) : PlayedCluster(porta
     public async Task Every_action_answers_a_form_with_415()
     {
         using var admin = Portal.Admin();
-        var routes = (await ApiDocument.ReadAsync(Portal)).Operations.Select(o => o.Path)
+        var routes = ApiDocument.Current.Operations.Select(o => o.Path)
             .Where(path => path.Contains("/actions/", StringComparison.Ordinal) || path.EndsWith("/preview", StringComparison.Ordinal));
         foreach (var route in routes.Select(path => path.Replace("{cluster}", Topology.Name, StringComparison.Ordinal)))
         {

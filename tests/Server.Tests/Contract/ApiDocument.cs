@@ -1,5 +1,10 @@
+using System.Net;
 using System.Text.Json.Nodes;
-using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Server.Hosting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.OpenApi;
+using Swashbuckle.AspNetCore.Swagger;
 
 namespace ClusterPortal.Server.Tests.Contract;
 
@@ -10,15 +15,16 @@ public sealed record ApiOperation(string Method, string Path, JsonObject Descrip
 
     public JsonObject? Body => Description["requestBody"]?["content"]?["application/json"]?["example"]?.AsObject();
 
-    /// <summary>What an answer of this status is to be like; null: no JSON is described.</summary>
-    public JsonNode? Answer(int status) => (Description["responses"]![$"{status}"] ?? Description["responses"]!["default"])?["content"]?["application/json"]?["schema"];
+    /// <summary>Null: this status is not described.</summary>
+    public JsonNode? Response(HttpStatusCode status) =>
+        Description["responses"]![$"{(int)status}"] ?? ((int)status >= 400 ? Description["responses"]!["default"] : null);
 
     public bool WantsIfMatch => Parameters.Any(p => p?["name"]?.ToString() == "If-Match");
 
     /// <summary>Its ETag is that of the cluster's topology.</summary>
     public bool IsOfCluster => Path.Contains("{cluster}", StringComparison.Ordinal);
 
-    private IEnumerable<JsonNode?> Parameters => Description["parameters"]?.AsArray() ?? [];
+    public IEnumerable<JsonNode?> Parameters => Description["parameters"]?.AsArray() ?? [];
 
     /// <summary>The path with every name in its place.</summary>
     public string Url(string cluster, Func<string, string> value)
@@ -38,6 +44,10 @@ public sealed class ApiDocument(JsonObject document)
 {
     public const string Place = "/swagger/v1/swagger.json";
 
+    private static readonly Lazy<ApiDocument> Generated = new(Generate);
+
+    public static ApiDocument Current => Generated.Value;
+
     /// <value>What reads first, what deletes last: the parts before the whole.</value>
     public IReadOnlyList<ApiOperation> Operations { get; } =
         [.. document["paths"]!.AsObject()
@@ -47,10 +57,29 @@ public sealed class ApiDocument(JsonObject document)
 
     public IReadOnlyDictionary<string, JsonNode?> Schemas { get; } = document["components"]!["schemas"]!.AsObject().ToDictionary(s => s.Key, s => s.Value);
 
-    public static async Task<ApiDocument> ReadAsync(PortalFixture portal)
+    public string Text { get; } = document.ToJsonString();
+
+    public SchemaFit Fit => new(Schemas);
+
+    public ApiOperation? OperationOf(HttpRequestMessage request)
     {
-        ArgumentNullException.ThrowIfNull(portal);
-        using var admin = portal.Admin();
-        return new(JsonNode.Parse(await admin.GetStringAsync(Place))!.AsObject());
+        ArgumentNullException.ThrowIfNull(request);
+        var asked = request.RequestUri!.AbsolutePath.TrimEnd('/').Split('/');
+        return Operations.FirstOrDefault(o => o.Method == request.Method.Method && o.Path.AsSpan().Count('/') == asked.Length - 1
+            && o.Path.Split('/').Zip(asked)
+                .All(s => s.First is ['{', ..] || s.First.Equals(s.Second, StringComparison.OrdinalIgnoreCase)));
+    }
+
+    /// <summary>From a portal that is never started, so that it needs no database and no token.</summary>
+    private static ApiDocument Generate()
+    {
+        var builder = WebApplication.CreateBuilder();
+        DataServices.Add(builder.Services, "Host=/nonexistent");
+        PortalServices.Add(builder.Services, builder.Configuration);
+        using var app = builder.Build();
+        app.UseRouting().UseEndpoints(Api.ApiRoutes.Map);
+        using var text = new StringWriter();
+        app.Services.GetRequiredService<ISwaggerProvider>().GetSwagger("v1").SerializeAsV31(new OpenApiJsonWriter(text));
+        return new(JsonNode.Parse(text.ToString())!.AsObject());
     }
 }

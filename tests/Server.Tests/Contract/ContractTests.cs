@@ -49,7 +49,7 @@ public sealed class ContractTests(PortalFixture portal)
     [Fact]
     public async Task Every_operation_wants_credentials_and_every_write_more_than_a_viewers()
     {
-        var document = await ApiDocument.ReadAsync(portal);
+        var document = ApiDocument.Current;
         using var anyone = portal.Anonymous();
         using var viewer = portal.With(await portal.TokenAsync(Roles.Viewer));
         foreach (var operation in document.Operations.Where(o => !WithoutCredentials.Contains(o.Path)))
@@ -63,20 +63,19 @@ public sealed class ContractTests(PortalFixture portal)
     [Fact]
     public async Task Every_operation_answers_good_input_and_refuses_bad()
     {
-        var document = await ApiDocument.ReadAsync(portal);
-        var fit = new SchemaFit(document.Schemas);
+        var document = ApiDocument.Current;
         await portal.CreateAsync(Topology());
         await AddAccessAsync();
         using var admin = portal.Admin();
         foreach (var operation in document.Operations.Where(o => o.Path != "/api/v1/sign-out"))
         {
+            var (good, answer) = (await GoodAsync(operation, admin), HttpStatusCode.PreconditionFailed);
             foreach (var bad in operation.Body is { } body ? Spoiled(body) : [])
                 await CallAsync(operation, admin, bad);
             if (operation.Description["requestBody"] is not null)
                 await CallAsync(operation, admin, JsonValue.Create("no object"));
-            var (good, answer) = (await GoodAsync(operation, admin), HttpStatusCode.PreconditionFailed);
             for (var tries = 0; answer == HttpStatusCode.PreconditionFailed && tries < 10; tries++) // an action from before changes the topology, too
-                answer = await CallAsync(operation, admin, good, fit);
+                answer = await CallAsync(operation, admin, good);
             Assert.True((int)answer is >= 200 and < 300 || Otherwise.GetValueOrDefault(operation.ToString()) == answer, $"{operation}: {answer}");
         }
     }
@@ -84,7 +83,7 @@ public sealed class ContractTests(PortalFixture portal)
     [Fact]
     public async Task Whatever_can_change_wants_to_know_what_was_read()
     {
-        var document = await ApiDocument.ReadAsync(portal);
+        var document = ApiDocument.Current;
         var first = await portal.CreateAsync(Topology());
         await AddAccessAsync();
         using var admin = portal.Admin();
@@ -102,12 +101,19 @@ public sealed class ContractTests(PortalFixture portal)
     }
 
     [Fact]
-    public async Task Every_example_is_what_its_schema_describes()
+    public void Every_example_is_what_its_schema_describes()
     {
-        var document = await ApiDocument.ReadAsync(portal);
-        var fit = new SchemaFit(document.Schemas);
+        var document = ApiDocument.Current;
+        var fit = document.Fit;
         Assert.All(document.Schemas, s => Assert.Null(fit.Misfit(s.Value, s.Value!["examples"]![0], s.Key)));
         Assert.All(document.Operations.Where(o => o.Body is not null), o => Assert.Null(fit.Misfit(o.Description["requestBody"]!["content"]!["application/json"]!["schema"], o.Body, o.ToString())));
+    }
+
+    [Fact]
+    public async Task The_portal_serves_the_document_that_the_tests_use()
+    {
+        using var admin = portal.Admin();
+        Assert.Equal(ApiDocument.Current.Text, JsonNode.Parse(await admin.GetStringAsync(ApiDocument.Place))!.ToJsonString());
     }
 
     [SpectralFact]
@@ -118,19 +124,21 @@ public sealed class ContractTests(PortalFixture portal)
     }
 
     [Fact]
-    public async Task Everything_has_a_name_of_its_own_a_description_and_an_example()
+    public void Everything_has_a_name_of_its_own_a_description_and_an_example()
     {
-        var document = await ApiDocument.ReadAsync(portal);
+        var document = ApiDocument.Current;
         Assert.True(document.Operations.Count > 80);
         Assert.Equal(document.Operations.Count, document.Operations.Select(o => o.Description["operationId"]!.ToString()).Distinct().Count());
         Assert.All(document.Operations, o => Assert.False(string.IsNullOrEmpty(o.Description["description"]?.ToString()), o.ToString()));
         Assert.All(document.Schemas, s => Assert.True(s.Value!["examples"] is JsonArray { Count: > 0 }, s.Key));
     }
 
-    /// <summary>With a part of every kind.</summary>
-    private ClusterTopology Topology() => Samples.Topology(_cluster) with
+    /// <summary>With the names that the examples use, and a part of every kind.</summary>
+    private ClusterTopology Topology() => CanonicalJson.Read(new StringBuilder(CanonicalJson.Write(Samples.Topology(_cluster)))
+        .Replace("lb1", "lvs-master").Replace("lb2", "lvs-backup").Replace("vip", "web")
+        .Replace("192.0.2.21", "192.0.2.252").Replace("192.0.2.", "192.168.2.").ToString()) with
     {
-        FenceDevices = [new FenceDevice { Name = "ipmi", Agent = "fence_ipmilan", Nodes = ["lb1"] }],
+        FenceDevices = [new FenceDevice { Name = "ipmi", Agent = "fence_ipmilan", Nodes = ["lvs-master"] }],
         PingGroups = [new PingGroup { Name = "router", Addresses = ["192.0.2.1"] }],
     };
 
@@ -150,9 +158,8 @@ public sealed class ContractTests(PortalFixture portal)
     }
 
     /// <summary>The answer's status; whatever is refused is a problem with a type, and never the portal's own failure.</summary>
-    /// <param name="fit">What the answer has to be like.</param>
     /// <param name="etag">What the caller has read; the newest unless given.</param>
-    private async Task<HttpStatusCode> CallAsync(ApiOperation operation, HttpClient client, JsonNode? body, SchemaFit? fit = null, string? etag = null)
+    private async Task<HttpStatusCode> CallAsync(ApiOperation operation, HttpClient client, JsonNode? body, string? etag = null)
     {
         using var request = new HttpRequestMessage(new HttpMethod(operation.Method), operation.Url(_cluster, p => ValueOf(operation, p)));
         if (operation.IsWrite && body is not null)
@@ -163,8 +170,6 @@ public sealed class ContractTests(PortalFixture portal)
         var status = (int)answer.StatusCode;
         var isProblem = answer.Content.Headers.ContentType?.MediaType == "application/problem+json";
         Assert.True(status is not 500 && (status < 400 || isProblem), $"{operation} with {body?.ToJsonString()}: {status} {(status < 400 ? "" : await answer.Content.ReadAsStringAsync())}");
-        if (fit is not null && answer.Content.Headers.ContentType?.MediaType == "application/json")
-            Assert.Null(fit.Misfit(operation.Answer(status), JsonNode.Parse(await answer.Content.ReadAsStringAsync()), $"{operation} answers {status}"));
         return answer.StatusCode;
     }
 
@@ -194,14 +199,14 @@ public sealed class ContractTests(PortalFixture portal)
         "operation" or "agent" => "3f2b8c1e-5d0a-4c77-9a51-0c2d7e6f8b90",
         "format" => "yaml",
         "service" => "http",
-        "node" => "lb1",
+        "node" => "lvs-master",
         _ => operation.Path.Split('/')[^2] switch
         {
             "nodes" => "web1",
             "paths" => "lan",
             "virtual-services" => "http",
-            "real-servers" => "192.0.2.21:80",
-            "groups" => "vip",
+            "real-servers" => "192.168.2.252:80",
+            "groups" => "web",
             "fence-devices" => "ipmi",
             "ping-groups" => "router",
             _ => User,

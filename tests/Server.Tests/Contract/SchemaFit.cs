@@ -3,63 +3,71 @@ using System.Text.Json.Nodes;
 
 namespace ClusterPortal.Server.Tests.Contract;
 
-/// <summary>Says where a value is not what its JSON Schema describes: the part of the language that the portal's own description uses.</summary>
+/// <summary>Validates a value against the part of JSON Schema that the portal's own description uses.</summary>
 public sealed class SchemaFit(IReadOnlyDictionary<string, JsonNode?> schemas)
 {
     /// <summary>The first place that does not fit, in words; null: it fits.</summary>
-    public string? Misfit(JsonNode? schema, JsonNode? value, string place = "")
-    {
-        if (schema is not JsonObject described)
-            return null;
-        if (described["$ref"]?.ToString() is { } reference)
-            return Misfit(schemas[reference[(reference.LastIndexOf('/') + 1)..]], value, place);
-        if (described["oneOf"] is JsonArray choices)
-        {
-            var misfits = choices.Select(c => Misfit(c, value, place)).ToList();
-            return misfits.Contains(null) ? null : misfits[^1];
-        }
+    public string? Misfit(JsonNode? schema, JsonNode? value, string place) =>
+        Misfit(schema, JsonSerializer.SerializeToElement(value)) is { } misfit ? place + misfit : null;
 
-        if (described["enum"] is JsonArray words && !words.Any(w => JsonNode.DeepEquals(w, value)))
-            return $"{place}: {value?.ToJsonString()} is none of {words.ToJsonString()}";
-        if (!Types(described["type"]).Contains(TypeOf(value)))
-            return $"{place}: {TypeOf(value)} instead of {described["type"]?.ToJsonString()}";
-        return value switch
-        {
-            JsonObject members => MisfitOf(described, members, place),
-            JsonArray items => items.Select((item, i) => Misfit(described["items"], item, $"{place}/{i}")).FirstOrDefault(m => m is not null),
-            _ => null,
-        };
+    public string? Misfit(JsonNode? schema, JsonElement value)
+    {
+        if (Resolved(schema) is not JsonObject described)
+            return schema?.GetValueKind() is JsonValueKind.False ? " is not described" : null;
+        if (described["enum"] is JsonArray words && !words.Any(word => word!.ToString() == value.ToString()))
+            return $": {value} is none of {words.ToJsonString()}";
+        if (described["type"] is { } type && !HasType(type, (string?)described["format"], value))
+            return $": {value.ValueKind} instead of {type.ToJsonString()} {described["format"]}";
+        if (described["not"] is { } excluded && Misfit(excluded, value) is null)
+            return ": another kind";
+        return Choice(described["allOf"], value, static (fit, all) => fit == all)
+            ?? Choice(described["oneOf"], value, static (fit, _) => fit == 1)
+            ?? Choice(described["anyOf"], value, static (fit, _) => fit > 0)
+            ?? value.ValueKind switch
+            {
+                JsonValueKind.Object => MisfitOf(described, value),
+                JsonValueKind.Array => value.EnumerateArray()
+                    .Select((item, i) => Misfit(described["items"], item) is { } misfit ? $"/{i}{misfit}" : null)
+                    .FirstOrDefault(misfit => misfit is not null),
+                _ => null,
+            };
     }
 
-    private string? MisfitOf(JsonObject schema, JsonObject members, string place)
+    private JsonNode? Resolved(JsonNode? schema) =>
+        (string?)(schema as JsonObject)?["$ref"] is { } reference ? schemas[reference[(reference.LastIndexOf('/') + 1)..]] : schema;
+
+    private string? Choice(JsonNode? node, JsonElement value, Func<int, int, bool> isEnough)
     {
-        if (schema["required"] is JsonArray required && required.FirstOrDefault(r => !members.ContainsKey(r!.ToString())) is { } missing)
-            return $"{place}: {missing} is missing";
-        foreach (var (name, member) in members)
+        if (node is not JsonArray choices)
+            return null;
+        var misfits = choices.Select(choice => Misfit(choice, value)).OfType<string>().ToList();
+        return isEnough(choices.Count - misfits.Count, choices.Count) ? null : $" ({string.Join("; ", misfits)})";
+    }
+
+    private string? MisfitOf(JsonObject schema, JsonElement members)
+    {
+        if ((schema["required"] as JsonArray)?.FirstOrDefault(name => !members.TryGetProperty((string)name!, out _)) is { } missing)
+            return $": {missing} is missing";
+        foreach (var member in members.EnumerateObject())
         {
-            var described = schema["properties"]?[name] ?? schema["additionalProperties"];
-            if (described?.GetValueKind() == JsonValueKind.False)
-                return $"{place}: {name} is not described";
-            if (Misfit(described, member, $"{place}/{name}") is { } misfit)
-                return misfit;
+            var name = member.Name;
+            var described = schema["properties"]?[name] ?? schema["additionalProperties"]
+                ?? Resolved(schema["allOf"]?[0])?["properties"]?[name] ?? schema["unevaluatedProperties"];
+            if (Misfit(described, member.Value) is { } misfit)
+                return $"/{name}{misfit}";
         }
 
         return null;
     }
 
-    /// <summary>Whole numbers are numbers, too.</summary>
-    private static IEnumerable<string> Types(JsonNode? type) => type switch
-    {
-        null => ["object", "array", "string", "integer", "number", "boolean", "null"],
-        JsonArray several => several.SelectMany(Types),
-        _ => type.ToString() == "number" ? ["number", "integer"] : [type.ToString()],
-    };
-
-    private static string TypeOf(JsonNode? value) => value?.GetValueKind() switch
-    {
-        null or JsonValueKind.Null => "null",
-        JsonValueKind.True or JsonValueKind.False => "boolean",
-        JsonValueKind.Number => value.ToJsonString().AsSpan().ContainsAny('.', 'E', 'e') ? "number" : "integer",
-        var kind => kind.Value.ToString().ToLowerInvariant(),
-    };
+    private static bool HasType(JsonNode type, string? format, JsonElement value) => type is JsonArray several
+        ? several.Any(one => HasType(one!, format, value))
+        : ((string?)type, value.ValueKind) switch
+        {
+            ("integer", JsonValueKind.Number) => format == "int32" ? value.TryGetInt32(out _) : value.TryGetInt64(out _),
+            ("string", JsonValueKind.String) => format != "date-time" || value.TryGetDateTimeOffset(out _),
+            ("number", JsonValueKind.Number) or ("object", JsonValueKind.Object) or ("array", JsonValueKind.Array) => true,
+            ("boolean", JsonValueKind.True or JsonValueKind.False) or ("null", JsonValueKind.Null) => true,
+            _ => false,
+        };
 }

@@ -4,7 +4,7 @@ using Xunit.Sdk;
 
 namespace ClusterPortal.Server.Tests.Contract;
 
-/// <summary>The OpenAPI linter, with the rules in build/spectral.</summary>
+/// <summary>The OpenAPI linter, with the rules in build/openapi.</summary>
 public static class Spectral
 {
     private static readonly string Folder = FindFolder();
@@ -24,7 +24,8 @@ public static class Spectral
         return process.ExitCode == 0 ? "" : await said + await error;
     }
 
-    private static string FindFolder([CallerFilePath] string path = "") => Path.GetFullPath(Path.Combine(path, "../../../../build/spectral"));
+    private static string FindFolder([CallerFilePath] string path = "") =>
+        Path.GetFullPath(Path.Combine(path, "../../../../build/openapi"));
 }
 
 /// <summary>Shown as skipped where the linter is not installed.</summary>
@@ -34,6 +35,6 @@ public sealed class SpectralFactAttribute : FactAttribute, ITraitAttribute
     public SpectralFactAttribute()
     {
         if (!Spectral.IsThere)
-            Skip = "needs Spectral (build/install.sh installs it where there is npm)";
+            Skip = "needs Spectral (./portal test extended installs it)";
     }
 }

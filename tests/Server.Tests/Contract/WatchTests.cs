@@ -26,6 +26,8 @@ public sealed class WatchTests(PortalFixture portal)
         await foreach (var item in SseParser.Create(await answer.Content.ReadAsStreamAsync()).EnumerateAsync(deadline.Token))
         {
             ids.Add($"{item.EventType} {item.EventId}");
+            if (item.EventType == "revision")
+                DescribedResponses.CheckEvent(answer, item.Data);
             if (ids.Count == 13)
                 break;
         }

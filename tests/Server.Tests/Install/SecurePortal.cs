@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Tests.Contract;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Tests.Install;
@@ -76,7 +77,7 @@ public sealed class SecurePortal : IAsyncLifetime
     {
         var handler = new SocketsHttpHandler { UseProxy = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
-        var admin = new HttpClient(handler) { BaseAddress = new Uri(Url + "/api/v1/") };
+        var admin = new HttpClient(new DescribedResponses(handler)) { BaseAddress = new Uri(Url + "/api/v1/") };
         admin.DefaultRequestHeaders.Authorization =
             new AuthenticationHeaderValue("Bearer", (await File.ReadAllTextAsync(In("token"))).Trim());
         return admin;

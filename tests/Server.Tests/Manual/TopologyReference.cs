@@ -2,14 +2,10 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Model.Editing;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Manual;
 
-/// <summary>
-/// Writes docs/topology.md from the fields that the dashboard's forms take from the schema. The schema has no defaults, so they are
-/// taken from a document that has one of every part, with only its required fields, after the real reader has filled it in.
-/// </summary>
+/// <summary>Writes docs/topology.md from the JSON Schema.</summary>
 internal sealed class TopologyReference
 {
     private const string Introduction = """
@@ -23,48 +19,34 @@ internal sealed class TopologyReference
         """;
 
     private readonly StringBuilder _text = new(Introduction);
-    private readonly Queue<(string Title, JsonObject Schema, JsonNode Values)> _sections = new();
+    private readonly Queue<(string Title, JsonObject Schema)> _sections = new();
     private readonly HashSet<string> _titles = new(StringComparer.Ordinal);
 
     public static string Write()
     {
-        var defaults = JsonNode.Parse(CanonicalJson.Write(CanonicalJson.Read(Minimal(FormSchema.Root).Single().ToJsonString())))!;
         var page = new TopologyReference();
-        page._sections.Enqueue(("Cluster", FormSchema.Root, defaults));
+        page._sections.Enqueue(("Cluster", FormSchema.Root));
         while (page._sections.TryDequeue(out var section))
-            page.Section(section.Title, section.Schema, section.Values);
+            page.Section(section.Title, section.Schema);
         return page._text.ToString();
     }
 
-    /// <summary>One object, or one of each kind.</summary>
-    private static List<JsonObject> Minimal(JsonObject schema)
+    private void Section(string title, JsonObject schema)
     {
-        var kinds = FormSchema.Kinds(schema).Keys.ToList();
-        List<JsonObject> objects = kinds.Count == 0 ? [FormSchema.Blank(schema)] : [.. kinds.Select(k => FormSchema.Blank(schema, k))];
-        foreach (var value in objects)
-        {
-            foreach (var field in FormSchema.Fields(schema, value).Where(f => f.Inner is not null))
-                value[field.Name] = field.Kind is FieldKind.Parts ? new JsonArray([.. Minimal(field.Inner!)]) : Minimal(field.Inner!)[0];
-        }
-
-        return objects;
-    }
-
-    private void Section(string title, JsonObject schema, JsonNode values)
-    {
-        List<JsonObject> objects = values is JsonArray list ? [.. list.Select(v => v!.AsObject())] : [values.AsObject()];
-        var tables = objects.ConvertAll(value => FormSchema.Fields(schema, value).Select(f => Row(f, value[f.Name])).ToList());
+        var kinds = FormSchema.Kinds(schema);
+        var tables = kinds.Values.DefaultIfEmpty(schema)
+            .Select(kind => FormSchema.Fields(kind, []).Select(f => Row(f, kind["properties"]![f.Name]!["default"])).ToList()).ToList();
         // A kind repeats a common field only where it has another default.
         var common = tables[0].Where(row => tables.Count(rows => rows.Contains(row, StringComparer.Ordinal)) > tables.Count / 2).ToList();
-        if (objects.Count == 1)
+        if (kinds.Count == 0)
         {
             Table($"## {title}", common);
             return;
         }
 
         Table($"## {title}\n\nThe required field `kind` selects one of the kinds below. These fields apply to all of them.", common);
-        foreach (var (value, rows) in objects.Zip(tables))
-            Table($"### {title}: `{value["kind"]}`", rows.Except(common, StringComparer.Ordinal));
+        foreach (var (kind, rows) in kinds.Keys.Zip(tables))
+            Table($"### {title}: `{kind}`", rows.Except(common, StringComparer.Ordinal));
     }
 
     private void Table(string heading, IEnumerable<string> rows) =>
@@ -81,8 +63,8 @@ internal sealed class TopologyReference
             FieldKind.Number => "integer",
             FieldKind.Words => "list of " + (choices.Length > 0 ? choices : "strings"),
             FieldKind.Pairs => field.HoldsNumbers ? "map of integers" : "map of strings",
-            FieldKind.Part => Link(field, value!),
-            FieldKind.Parts => "list of " + Link(field, value!),
+            FieldKind.Part => Link(field),
+            FieldKind.Parts => "list of " + Link(field),
             _ => "string",
         };
         return $"| `{field.Name}` | {type} | {(field.Required ? "required" : Default(field, value))} | {field.Help} |\n";
@@ -96,13 +78,13 @@ internal sealed class TopologyReference
     };
 
     /// <summary>A part that occurs in several places, such as a health check, gets one section.</summary>
-    private string Link(FormField field, JsonNode value)
+    private string Link(FormField field)
     {
         var name = field.Kind is FieldKind.Parts ? FormSchema.Title(field.Inner!) : field.Label;
         if (field.Name == "clientCheck")
             name = "check";
         if (_titles.Add(name))
-            _sections.Enqueue((char.ToUpperInvariant(name[0]) + name[1..], field.Inner!, value));
+            _sections.Enqueue((char.ToUpperInvariant(name[0]) + name[1..], field.Inner!));
         return $"[{name}](#{name.Replace(' ', '-')})";
     }
 }

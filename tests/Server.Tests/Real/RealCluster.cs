@@ -6,6 +6,7 @@ using System.Text.Json;
 using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Tests.Contract;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
@@ -123,7 +124,7 @@ public sealed class RealCluster : IAsyncDisposable
         _portal.BeginOutputReadLine();
         _portal.BeginErrorReadLine();
         _api?.Dispose();
-        _api = new HttpClient(Address.CreateHandler()) { BaseAddress = new Uri(Address.Root, "api/v1/") };
+        _api = new HttpClient(new DescribedResponses(Address.CreateHandler())) { BaseAddress = new Uri(Address.Root, "api/v1/") };
         await Wait.UntilAsync(async () => File.Exists(token) && await AnswersAsync(), () => "the portal does not answer");
         _api.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", (await File.ReadAllTextAsync(token)).Trim());
     }

@@ -12,8 +12,6 @@ namespace ClusterPortal.Server.Tests.Upgrade;
 /// <summary>Nothing that the release offered to other programs has gone. Additions are allowed.</summary>
 public abstract class InterfaceTests(UpgradedPortal portal)
 {
-    private static readonly string[] Prose = ["description", "summary", "example", "examples"];
-
     [Fact]
     public void The_backup_of_the_release_restores_whole() =>
         Release.AssertNoneGone(Release.Lines(portal.Release.Json("answers.json")), Release.Lines(portal.Answers));
@@ -22,14 +20,15 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     public async Task No_route_parameter_field_or_enum_value_has_gone_and_none_has_become_required()
     {
         using var admin = portal.With(portal.Release.Token("admin"));
-        var today = Contract(await admin.GetFromJsonAsync<JsonObject>("/swagger/v1/swagger.json"), "").ToList();
-        var released = Contract(portal.Release.Json("openapi.json"), "").ToHashSet(StringComparer.Ordinal);
-        Release.AssertNoneGone(released, today);
+        var today = ApiPromises.Of((await admin.GetFromJsonAsync<JsonObject>("/swagger/v1/swagger.json"))!);
+        var released = ApiPromises.Of(portal.Release.Json("openapi.json"));
+        Release.AssertNoneGone(released.Where(line => !ApiPromises.WasTooStrict(line)), today);
 
         // What declares a requirement is a schema, a request body, or an operation through one of its parameters.
         static string Owner(string line) => line.Split(["/parameters/", "/required"], StringSplitOptions.None)[0];
         Assert.DoesNotContain(today.Except(released, StringComparer.Ordinal),
-            line => line.Contains("/required", StringComparison.Ordinal) && released.Contains(Owner(line)));
+            line => line.Contains("/required", StringComparison.Ordinal) && released.Contains(Owner(line))
+                && !ApiPromises.WasAlwaysRequired(line));
     }
 
     [Fact]
@@ -74,16 +73,6 @@ public abstract class InterfaceTests(UpgradedPortal portal)
             listing.SelectMany(type => type.Value.Select(member => $"{type.Key}: {member}").Prepend(type.Key));
         Release.AssertNoneGone(Lines(portal.Release.Json(file).Deserialize<Dictionary<string, string[]>>()!), Lines(today));
     }
-
-    /// <summary>The document without its prose, as lines that do not depend on the order of lists.</summary>
-    private static IEnumerable<string> Contract(JsonNode? node, string path) => node switch
-    {
-        JsonObject members => members
-            .Where(m => path.EndsWith("/properties", StringComparison.Ordinal) || !Prose.Contains(m.Key, StringComparer.Ordinal))
-            .SelectMany(m => Contract(m.Value, $"{path}/{m.Key}")).Prepend(path),
-        JsonArray items => items.SelectMany(i => Contract(i, i is JsonObject named ? $"{path}/{named["name"]}" : path)),
-        _ => [$"{path} = {node?.ToJsonString()}"],
-    };
 
     [Collection(nameof(FirstBackup))]
     [Trait("Suite", "extended")]

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Tests.Contract;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
@@ -69,7 +70,8 @@ public abstract class UpgradedPortal(Release release) : IAsyncLifetime
         Directory.Delete(Folder, recursive: true);
     }
 
-    public HttpClient With(string? token) => new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false })
+    public HttpClient With(string? token) => new(new DescribedResponses(
+        new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }))
     {
         BaseAddress = _url,
         DefaultRequestHeaders = { Authorization = token is null ? null : new AuthenticationHeaderValue("Bearer", token) },

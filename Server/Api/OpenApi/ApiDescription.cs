@@ -1,9 +1,6 @@
-using System.Reflection;
-using System.Text.Json.Serialization;
-using ClusterPortal.Shared.Topology;
 using Microsoft.OpenApi;
 
-namespace ClusterPortal.Server.Api;
+namespace ClusterPortal.Server.Api.OpenApi;
 
 /// <summary>The OpenAPI document and its page, for those who are signed in.</summary>
 public static class ApiDescription
@@ -17,23 +14,21 @@ public static class ApiDescription
             {
                 Title = "ClusterPortal",
                 Version = "v1",
-                Description = "One control plane for Linux high availability and layer-4 load balancing. Errors are problem+json. To change a resource, send its ETag in If-Match. Any write may carry an Idempotency-Key.",
+                Description = "One control plane for Linux high availability and layer-4 load balancing. Errors are problem+json. "
+                    + "To change a resource, send its ETag in If-Match. Any write may carry an Idempotency-Key. "
+                    + "A response leaves out the fields that are null. The examples use the demo's cluster.",
                 Contact = new OpenApiContact { Name = "Whoever runs this portal" },
             });
             o.AddServer(new OpenApiServer { Url = "/", Description = "This portal" });
             o.AddSecurityDefinition("token", new OpenApiSecurityScheme { Type = SecuritySchemeType.Http, Scheme = "bearer", Description = "An API token: cp_id_secret." });
             o.AddSecurityRequirement(document => new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference("token", document)] = [] });
             o.SupportNonNullableReferenceTypes();
-            o.UseOneOfForPolymorphism();
-            o.SelectSubTypesUsing(static t => t == typeof(Resource) ? t.GetCustomAttributes<JsonDerivedTypeAttribute>().Select(a => a.DerivedType) : []);
-            o.SelectDiscriminatorNameUsing(static _ => "kind");
-            o.SelectDiscriminatorValueUsing(static t => typeof(Resource).GetCustomAttributes<JsonDerivedTypeAttribute>().FirstOrDefault(a => a.DerivedType == t)?.TypeDiscriminator?.ToString());
+            o.OrderActionsBy(static endpoint => endpoint.RelativePath!.EndsWith("/status", StringComparison.Ordinal) ? "0" : "1");
             o.OperationFilter<OperationDetails>();
-            o.DocumentFilter<WholeSchemas>();
+            o.OperationFilter<ResponseDetails>();
+            o.DocumentFilter<ApiSchemas>();
             o.DocumentFilter<SchemaExamples>();
             o.DocumentFilter<TagDetails>();
-            foreach (var file in Directory.EnumerateFiles(AppContext.BaseDirectory, "ClusterPortal.*.xml"))
-                o.IncludeXmlComments(file);
         });
     }
 
@@ -48,6 +43,7 @@ public static class ApiDescription
         app.UseSwaggerUI(o =>
         {
             o.DocumentTitle = "ClusterPortal API";
+            o.DefaultModelsExpandDepth(0);
             // UseRequestInterceptor evaluates a string, which the content security policy forbids.
             o.InjectJavascript("../_content/ClusterPortal.Client/swagger.js");
         });

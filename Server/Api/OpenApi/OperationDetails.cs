@@ -1,41 +1,17 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.Mvc;
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace ClusterPortal.Server.Api;
+namespace ClusterPortal.Server.Api.OpenApi;
 
-/// <summary>An example of an endpoint's request body, as JSON text.</summary>
-public sealed record BodyExample(string Json);
-
-/// <summary>The endpoint wants If-Match.</summary>
-/// <param name="OrNew">Or If-None-Match: * for what is not there yet.</param>
-public sealed record WantsIfMatch(bool OrNew = false);
-
-/// <summary>The endpoint honours an Idempotency-Key.</summary>
-public sealed record TakesIdempotencyKey;
-
-/// <summary>The endpoint is a dry run in any case.</summary>
-public sealed record ChangesNothing;
-
-/// <summary>The endpoint keeps why something is changed.</summary>
-public sealed record TakesReason;
-
-/// <summary>What a 200 may hold besides what the endpoint's signature says.</summary>
-public sealed record AlsoAnswers(Type Type);
-
-/// <summary>The endpoint answers a stream that can be taken up again.</summary>
-public sealed record Streams;
-
-/// <summary>Writes what an endpoint's metadata says into its description, and what is the same for all of them.</summary>
+/// <summary>Describes an endpoint's request: its parameters, headers and examples.</summary>
 public sealed class OperationDetails : IOperationFilter
 {
     private static readonly Dictionary<string, string> Parameters = new(StringComparer.Ordinal)
     {
         ["cluster"] = "The cluster's name.",
-        ["name"] = "The item's name. For a real server, its address:port.",
+        ["name"] = "The item's name. For a real server without one, its address:port.",
         ["group"] = "The group's name.",
         ["service"] = "The virtual service's name.",
         ["realServer"] = "One real server, as address:port. By default the eight busiest.",
@@ -62,6 +38,8 @@ public sealed class OperationDetails : IOperationFilter
             + "A worse one gets 409 with impacts, and nothing is changed.",
         ["accept"] = "The consent of the plan that you have seen. If the request would now do anything worse, it gets 409.",
         ["force"] = "Proceed even if VIPs are up.",
+        ["planned"] = "true: only planned moves. false: only the other incidents.",
+        ["subject"] = "Only those of this group or virtual service.",
     };
 
     public void Apply(OpenApiOperation operation, OperationFilterContext context)
@@ -75,51 +53,63 @@ public sealed class OperationDetails : IOperationFilter
         AddRouteParameters(operation, endpoint.RelativePath!);
         foreach (var parameter in (operation.Parameters ?? []).OfType<OpenApiParameter>())
             parameter.Description ??= Parameters.GetValueOrDefault(parameter.Name ?? "");
-        if (metadata.OfType<BodyExample>().FirstOrDefault() is { } example && operation.RequestBody?.Content is { } content)
-        {
-            foreach (var body in content.Values.OfType<OpenApiMediaType>())
-                body.Example = JsonNode.Parse(example.Json);
-        }
-
-        operation.Responses ??= [];
-        if (metadata.OfType<AlsoAnswers>().FirstOrDefault() is { } also && operation.Responses["200"].Content?["application/json"] is OpenApiMediaType json)
-            json.Schema = new OpenApiSchema { OneOf = [json.Schema!, context.SchemaGenerator.GenerateSchema(also.Type, context.SchemaRepository)] };
         if (metadata.OfType<IAllowAnonymous>().Any())
-        {
             operation.Security = [];
-        }
-        else
+        AddHeaders(operation, metadata);
+        AddExamples(operation, metadata);
+        // With the part's own schema, a generated client would send every default, and so reset the other fields.
+        foreach (var patch in HttpMethods.IsPatch(endpoint.HttpMethod!) ? operation.RequestBody!.Content!.Values : [])
         {
-            Refuse(operation, context, StatusCodes.Status401Unauthorized, "The token or session is missing or not valid.");
-            Refuse(operation, context, StatusCodes.Status403Forbidden, "Your role does not allow this operation.");
+            patch.Schema = new OpenApiSchema
+            {
+                Type = JsonSchemaType.Object,
+                AdditionalProperties = new OpenApiSchema(),
+                Description = "Only the fields to change, named as in PUT. null restores a field's default.",
+            };
         }
+    }
 
+    internal static bool Takes(OpenApiOperation operation, string parameter) => operation.Parameters!.Any(p => p.Name == parameter);
+
+    private static void AddHeaders(OpenApiOperation operation, IList<object> metadata)
+    {
         if (metadata.OfType<WantsIfMatch>().FirstOrDefault() is { } wants)
         {
-            AddHeader(operation, "If-Match", "The ETag of the version that you are changing.", required: !wants.OrNew);
+            var plans = Takes(operation, "dryRun");
+            AddHeader(operation, "If-Match", "The ETag of the version that you are changing, with its quotes."
+                + (plans ? " Required unless dryRun=true." : ""), required: !wants.OrNew && !plans);
             if (wants.OrNew)
-                AddHeader(operation, "If-None-Match", "Send * instead of If-Match to create a new item.", required: false);
-            Refuse(operation, context, StatusCodes.Status409Conflict, "The request conflicts with the current state, or a staged rollout is in progress.");
-            Refuse(operation, context, StatusCodes.Status412PreconditionFailed, "Someone else changed it first. changes lists what they changed, and ETag is the current version.");
-            Refuse(operation, context, StatusCodes.Status428PreconditionRequired, "If-Match is missing.");
+                AddHeader(operation, "If-None-Match", "Send * instead of If-Match to create a new item.");
         }
 
         if (metadata.OfType<TakesReason>().Any())
-            AddHeader(operation, Requests.WhyHeader, "The reason for the change, stored in the revision and the audit log.", required: false);
+            AddHeader(operation, Requests.WhyHeader, "The reason for the change, stored in the revision and the audit log.");
         if (metadata.OfType<TakesIdempotencyKey>().Any())
-            AddHeader(operation, "Idempotency-Key", "A unique value of your choice. A request that is repeated with the same key is executed only once.", required: false);
+            AddHeader(operation, "Idempotency-Key", "A unique value of your choice. A request that is repeated with it runs only once.");
         if (metadata.OfType<Streams>().Any())
-            AddHeader(operation, "Last-Event-ID", "The id of the last event that you received. The stream resumes after it.", required: false);
-        Refuse(operation, context, StatusCodes.Status429TooManyRequests, "Too many requests. Retry-After gives the seconds to wait.");
-        Refuse(operation, context, null, "An error (RFC 9457) with a stable type. See docs/api.md.");
+            AddHeader(operation, "Last-Event-ID", "The id of the last event that you received. The stream resumes after it.");
+        if (metadata.OfType<TakesIfNoneMatch>().FirstOrDefault() is { } takes)
+            AddHeader(operation, "If-None-Match", takes.Description);
     }
 
-    private static void Refuse(OpenApiOperation operation, OperationFilterContext context, int? status, string description) =>
-        operation.Responses![status?.ToString(CultureInfo.InvariantCulture) ?? "default"] = new OpenApiResponse
+    private static void AddExamples(OpenApiOperation operation, IList<object> metadata)
+    {
+        if (metadata.OfType<BodyExample>().FirstOrDefault() is { } example)
         {
-            Description = description,
-            Content = new Dictionary<string, OpenApiMediaType>(StringComparer.Ordinal) { ["application/problem+json"] = new OpenApiMediaType { Schema = context.SchemaGenerator.GenerateSchema(typeof(ProblemDetails), context.SchemaRepository) } },
-        };
+            foreach (var body in operation.RequestBody!.Content!.Values)
+                body.Example = JsonNode.Parse(example.Json);
+        }
+
+        foreach (var parameter in operation.Parameters!.OfType<OpenApiParameter>())
+        {
+            if (metadata.OfType<ParameterExample>().LastOrDefault(own => own.Name == parameter.Name) is { } given)
+                parameter.Example = given.Value;
+            else if (parameter.In is ParameterLocation.Path)
+                parameter.Example = Examples.InPath(parameter.Name!);
+            else if (parameter.Name == "dryRun" && metadata.OfType<WantsIfMatch>().Any())
+                parameter.Example = true; // no example can know the ETag
+        }
+    }
 
     /// <summary><c>get-clusters-cluster-status</c>: unique, since method and path are.</summary>
     private static string IdOf(string method, string path) =>
@@ -133,7 +123,7 @@ public sealed class OperationDetails : IOperationFilter
             operation.Parameters.Add(new OpenApiParameter { Name = name, In = ParameterLocation.Path, Required = true, Schema = new OpenApiSchema { Type = JsonSchemaType.String } });
     }
 
-    private static void AddHeader(OpenApiOperation operation, string name, string description, bool required)
+    private static void AddHeader(OpenApiOperation operation, string name, string description, bool required = false)
     {
         operation.Parameters ??= [];
         operation.Parameters.Add(new OpenApiParameter { Name = name, In = ParameterLocation.Header, Description = description, Required = required, Schema = new OpenApiSchema { Type = JsonSchemaType.String } });

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
-namespace ClusterPortal.Server.Api;
+namespace ClusterPortal.Server.Api.OpenApi;
 
 /// <summary>Gives every schema of the API's description an example that fits it, made from its own members.</summary>
 public sealed class SchemaExamples : IDocumentFilter
@@ -51,11 +51,13 @@ public sealed class SchemaExamples : IDocumentFilter
 
     private static JsonNode? Sample(IDictionary<string, IOpenApiSchema> schemas, IOpenApiSchema schema, string name, int depth)
     {
+        if (schema.Default is { } usual)
+            return usual.DeepClone();
         if (schema is OpenApiSchemaReference { Reference.Id: { } id })
             schema = schemas[id];
         if (schema.Enum is { Count: > 0 } values)
             return values[0]?.DeepClone();
-        if (schema.OneOf is { Count: > 0 } choices)
+        if ((schema.AnyOf ?? schema.OneOf) is { Count: > 0 } choices)
             return Sample(schemas, choices[0], name, depth);
         var type = schema.Type ?? JsonSchemaType.Object;
         if (type.HasFlag(JsonSchemaType.Array))
@@ -74,11 +76,15 @@ public sealed class SchemaExamples : IDocumentFilter
     /// <summary>Deep down only what must be there.</summary>
     private static JsonObject Members(IDictionary<string, IOpenApiSchema> schemas, IOpenApiSchema schema, int depth)
     {
-        var members = new JsonObject();
+        var members = schema.AllOf is [var parent] ? Sample(schemas, parent, "", depth)!.AsObject() : [];
+        if (schema.Discriminator is { } kinds)
+            members[kinds.PropertyName!] = kinds.Mapping!.Keys.First();
+        foreach (var (field, other) in schema.Not?.Properties?.ToList() ?? [])
+            members[field] = other.Not!.Enum![0].DeepClone();
         foreach (var (name, member) in schema.Properties ?? new Dictionary<string, IOpenApiSchema>(StringComparer.Ordinal))
         {
             if (depth < MostDepth || schema.Required?.Contains(name) == true)
-                members[name] = Sample(schemas, member, name, depth + 1);
+                members[name] ??= Sample(schemas, member, name, depth + 1);
         }
 
         if (members.Count == 0 && depth < MostDepth && schema.AdditionalProperties is { } more)

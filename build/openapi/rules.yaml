@@ -4,3 +4,5 @@ rules:
   info-license: off
   license-url: off
   contact-properties: off
+  # Swagger UI shows the tags in this order, the most used first.
+  openapi-tags-alphabetical: off
