@@ -18,6 +18,9 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
 
     public bool IsFailover => IsFault(Cause);
 
+    /// <value>Clients have had no answer since it began. An owner whose condition fails may serve until it stops.</value>
+    public bool IsOutage => IsFailover && Cause != OrderCause.Condition;
+
     public static bool IsFault(string cause) =>
         cause is OrderCause.NodeLost or OrderCause.ResourceFailed or OrderCause.Condition or EventKind.LeaseLost or EventKind.QuorumLost;
 
@@ -27,14 +30,20 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
             .Select(group => FromEvents(view, group) ?? FromSilence(view, group)).OfType<MoveView>().Where(move => move.Proceeds(view)),
     ];
 
-    /// <summary>A move hides neither a split-brain nor a critical problem that is older than it.</summary>
-    internal static MoveView? Leading(ClusterView view) => view.Moves.MaxBy(one => one.IsFailover) is { } move
-        && !view.Problems.Any(problem => problem.Severity == ProblemSeverity.Critical && problem.Subject != move.Group
-            && move.Since - problem.Since > Settling)
-        && !view.Problems.Any(problem =>
-            problem is { Severity: ProblemSeverity.Critical, Code: ProblemCode.AddressTwice or ProblemCode.GroupTwice })
-            ? move
-            : null;
+    /// <summary>A move hides no split-brain, no outage of a group that stays, and no critical problem that is older than it.</summary>
+    internal static MoveView? Leading(ClusterView view)
+    {
+        if (view.Moves.MaxBy(one => one.IsFailover) is not { } move)
+            return null;
+        var moving = view.Moves.Select(one => one.Group).ToHashSet(StringComparer.Ordinal);
+        var hides = view.Clients.Any(one => one.Outage is not null && !moving.Contains(one.Seen.Group))
+            || view.Problems.Any(problem => problem.Severity == ProblemSeverity.Critical && Outweighs(problem));
+        return hides ? null : move;
+
+        bool Outweighs(ClusterProblem problem) =>
+            problem.Code is ProblemCode.AddressTwice or ProblemCode.GroupTwice or ProblemCode.QuorumTwice
+            || (problem.SubjectKind == SubjectKind.Group ? !moving.Contains(problem.Subject) : move.Since - problem.Since > Settling);
+    }
 
     /// <summary>Events and reports travel separately, so a move lasts until both show its end.</summary>
     private static MoveView? FromEvents(ClusterView view, GroupView group)
@@ -46,8 +55,14 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
         var hasArrived = group.Owners.Any(owner => owner != from);
         var isUnderWay = story.Finished ? !hasArrived && story.To is not null && view.Status.At - ended < Settling / 2
             : !hasArrived || story.To is null || view.Gaps.Any(gap => gap.Group == group.Name && gap.To is null);
-        return isUnderWay ? new(group.Name, from, story.To, story.Cause, since) : null;
+        return isUnderWay && !HasStayed(view, story, since) ? new(group.Name, from, story.To, story.Cause, since) : null;
     }
+
+    /// <summary>A peer misses the owner, but the owner goes on reporting that it has quorum and runs the group.</summary>
+    private static bool HasStayed(ClusterView view, FailoverStory story, DateTimeOffset since) =>
+        story is { To: null, Cause: OrderCause.NodeLost } && view.Status.Nodes.Any(node => node.Name == story.From
+            && view.ReportOf(node.Name) is { Membership.Quorate: true } report && report.Runs(story.Group)
+            && (node.ReportedAt - since)?.TotalMilliseconds > 2 * view.Status.Topology.Timing.KeepaliveMs);
 
     /// <summary>The portal has lost the owner and a probe its answers, before a peer has missed two heartbeats.</summary>
     private static MoveView? FromSilence(ClusterView view, GroupView group) =>
@@ -63,7 +78,8 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
 
     private bool Proceeds(ClusterView view)
     {
-        var late = view.Status.At - Since - TimeSpan.FromMilliseconds(view.Status.Topology.Timing.DeadtimeMs);
+        var deadtime = TimeSpan.FromMilliseconds(view.Status.Topology.Timing.DeadtimeMs);
+        var late = view.Status.At - Since - (Cause == OrderCause.NodeLost || deadtime < Settling ? deadtime : Settling);
         return Since - view.Status.At < Settling && CouldHaveQuorum(view)
             && (late < Settling || (late < Longest && !view.Problems.Any(Blocks)));
     }

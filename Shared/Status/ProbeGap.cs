@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Status;
@@ -14,10 +15,11 @@ public sealed record ProbeGap(long Id, string Group, DateTimeOffset From, DateTi
     internal static IEnumerable<ProbeGap> Of(ClusterView view)
     {
         var newer = new HashSet<(string, Uri)>();
+        ILookup<IPAddress?, GroupView>? groups = null;
         foreach (var e in view.Status.RecentEvents.Where(e => e.Kind is EventKind.ClientGapStarted or EventKind.ClientGapEnded))
         {
             if (!Uri.TryCreate(e.Data.GetValueOrDefault("target"), UriKind.Absolute, out var target)
-                || view.Groups.FirstOrDefault(one => one.Addresses.Contains(target.IdnHost, StringComparer.Ordinal)) is not { } group)
+                || !IPAddress.TryParse(target.IdnHost, out var vip) || (groups ??= ByVip(view))[vip].FirstOrDefault() is not { } group)
                 continue;
             var (at, isNewest) = (view.OnPortalClock(e.Node, e.At), newer.Add((e.Node, target)));
             var age = (view.Status.At - at).Duration();
@@ -29,4 +31,8 @@ public sealed record ProbeGap(long Id, string Group, DateTimeOffset From, DateTi
                 yield return new(e.Id, group.Name, at.AddMilliseconds(-Math.Min(ms, RecentService.Length.TotalMilliseconds)), at);
         }
     }
+
+    private static ILookup<IPAddress?, GroupView> ByVip(ClusterView view) => view.Groups
+        .SelectMany(group => group.Addresses, (group, vip) => (group, vip))
+        .ToLookup(one => IPAddress.TryParse(one.vip, out var address) ? address : null, one => one.group);
 }

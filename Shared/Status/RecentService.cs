@@ -29,7 +29,7 @@ public sealed record RecentService(IReadOnlyDictionary<string, RecentGroup> Grou
         if (level == ServiceLevel.EstimatedDown && group.Owners.Count == 0 && known.Owners is [] or [(_, "")])
             level = ServiceLevel.Unmeasured; // the group has yet to start, or its owner to connect to this portal
         var since = level == ServiceLevel.Down ? view.Levels.FailsSince(group.Name)
-            : view.Observers.Any() ? null : view.Status.Nodes.Max(node => node.ReportedAt);
+            : view.Observers.Any() ? null : LastReport(view, known);
         var owners = known.Owners is [.., var last] && !view.IsReporting(last.Value)
             && view.Status.Nodes.FirstOrDefault(node => node.Name == last.Value)?.ReportedAt is { } heard
                 ? Append(known.Owners, "", heard, now)
@@ -37,6 +37,10 @@ public sealed record RecentService(IReadOnlyDictionary<string, RecentGroup> Grou
         return new(Append(known.Levels, level, since < now ? since.Value : now, now),
             Append(owners, string.Join(", ", group.Owners), now, now));
     }
+
+    /// <summary>What a probe has measured since then stays.</summary>
+    private static DateTimeOffset? LastReport(ClusterView view, RecentGroup known) =>
+        known.Levels is [.., (_, ServiceLevel.Down)] ? null : view.Status.Nodes.Max(node => node.ReportedAt);
 
     private static IReadOnlyList<(DateTimeOffset From, T Value)> Append<T>(
         IReadOnlyList<(DateTimeOffset From, T Value)> track, T value, DateTimeOffset from, DateTimeOffset now)

@@ -11,7 +11,9 @@ public sealed record RootCause(ClusterProblem Problem, IReadOnlyList<ClusterProb
 
     /// <value>Whose remedy is the next step: that for quorum, an operation that ends an outage, or else the repair of the cause.</value>
     public ClusterProblem Next => Consequences.FirstOrDefault(one => one.Code == ProblemCode.NoQuorum)
-        ?? Consequences.FirstOrDefault(one => ClientOutcome.IsOutage(one) && one.Remedy.Action is not null) ?? Problem;
+        ?? Consequences.FirstOrDefault(one => ClientOutcome.IsOutage(one) && one.Remedy.Action is { } action
+            && (action.Kind != OperationKind.ConfirmFenced || Problem.Code == ProblemCode.NodeLost)) // never for a node that reports
+        ?? Problem;
 
     /// <summary>The most severe first.</summary>
     /// <param name="problems">Causes before their effects.</param>

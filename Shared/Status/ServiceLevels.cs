@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
@@ -8,6 +9,7 @@ namespace ClusterPortal.Shared.Status;
 public sealed class ServiceLevels
 {
     private static readonly TimeSpan Lately = TimeSpan.FromSeconds(1);
+    private static readonly ConditionalWeakTable<ClusterTopology, HashSet<string>> RarelyChecked = [];
 
     private readonly ClusterView _view;
     private readonly ILookup<string, ClientOutcome> _outcomes;
@@ -27,7 +29,7 @@ public sealed class ServiceLevels
         var (open, move) = (gaps.Find(gap => gap.To is null), _view.Moves.FirstOrDefault(one => one.Group == group));
         if (open is not null && (move is not null || _view.Status.At - open.From > Lately / 2))
             return ServiceLevel.Down;
-        var level = move?.IsFailover == true ? ServiceLevel.EstimatedDown : Tested(group);
+        var level = move?.IsOutage == true ? ServiceLevel.EstimatedDown : Tested(group);
         return level > ServiceLevel.Partial && (open is not null || gaps.Count > 1) ? ServiceLevel.Partial : level;
     }
 
@@ -35,12 +37,16 @@ public sealed class ServiceLevels
     {
         var level = _outcomes[group].Select(Of).DefaultIfEmpty(ServiceLevel.Unmeasured).Min();
         return level == ServiceLevel.Served && (_view.Reports.Any(Balancing.IsSimulated)
-            || ClientCheck.Of(_view.Status.Topology, _view.Group(group)!.Enabled).Any(VerdictRules.IsRare))
+            || RarelyChecked.GetValue(_view.Status.Topology, RareGroups).Contains(group))
                 ? ServiceLevel.Reachable : level;
     }
 
     internal DateTimeOffset? FailsSince(string group) =>
         _outcomes[group].Where(one => one.Seen.State == ServedState.NotServed).Min(one => one.Seen.Since);
+
+    private static HashSet<string> RareGroups(ClusterTopology topology) => topology.Groups
+        .Where(group => ClientCheck.Of(topology, EnabledResources.Of(group)).Any(VerdictRules.IsRare))
+        .Select(group => group.Name).ToHashSet(StringComparer.Ordinal);
 
     private ServiceLevel Of(ClientOutcome outcome) => outcome switch
     {

@@ -83,6 +83,29 @@ public sealed class LiveViewTests : Circuit
     }
 
     [Fact]
+    public void An_owner_that_only_a_peer_misses_is_not_failing_over() => Assert.Empty(ClusterView.Of(Moving(Samples.Split(), 3)).Moves);
+
+    [Fact]
+    public void A_failover_does_not_hide_the_outage_of_another_group()
+    {
+        var status = Moving(Samples.Healthy(), 0);
+        Assert.NotNull(ClusterView.Of(status).LeadingMove);
+
+        var more = status.Topology with { Groups = [.. status.Topology.Groups, .. SamplesShapes.Pair().Topology.Groups] };
+
+        Assert.Null(ClusterView.Of(status with { Topology = more }).LeadingMove);
+    }
+
+    [Fact]
+    public void The_death_of_a_backup_does_not_bring_back_its_old_failover()
+    {
+        Portal.Status =
+            Served(Samples.FailedOver()) with { Failovers = [Samples.Story() with { StartedAt = Samples.Now.AddMinutes(-5) }] };
+
+        Assert.DoesNotContain("Downtime", Visit().Find(".verdict").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Only_colours_and_lines_change_when_a_node_dies()
     {
         var (before, after) = (PathLayout.Of(Samples.Healthy(), Samples.Now), PathLayout.Of(Samples.FailedOver(), Samples.Now));

@@ -25,7 +25,7 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
             return Moving(view, move, words);
         var (verdict, cause) = (view.Verdict, view.LeadingCause);
         var last = view.Status.Failovers is [{ Cause: not OrderCause.FirstStart } newest, ..] ? newest : null;
-        if (last is not null && IsResult(view, last, cause))
+        if (last is not null && IsResult(view, last, cause) && !IsBefore(view, last, cause))
         {
             var why = words.Say("Headline_" + cause!.Problem.Code, ("node", last.From));
             return new(verdict.Grade, words.Say("Headline_FailedOver", ("node", last.To)), $"{why} {Clients(view, words)}", cause, last);
@@ -45,8 +45,8 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
 
     /// <summary>A move that ended before the problem began would read as its cause.</summary>
     private static bool IsBefore(ClusterView view, FailoverStory move, RootCause? cause) => cause is not null
-        && !cause.Problem.Nodes.Contains(move.From, StringComparer.Ordinal)
-        && (cause.Problem.Since - view.OnPortalClock(move.To, move.StartedAt) - Settling).TotalMilliseconds > (move.DowntimeMs ?? 0);
+        && (cause.Problem.Since - view.OnPortalClock(move.To, move.StartedAt) - Settling).TotalMilliseconds
+            > Math.Max(move.DowntimeMs ?? 0, view.Status.Topology.Timing.DeadtimeMs);
 
     private static Headline Moving(ClusterView view, MoveView move, IStringLocalizer words)
     {

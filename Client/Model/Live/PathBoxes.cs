@@ -24,7 +24,7 @@ internal sealed class PathBoxes(ClusterStatus status, DateTimeOffset now)
             return [];
         var levels = _view.Groups.Where(group => group.IsWanted && group.Addresses.Any()).Select(group => _view.Levels.Now(group.Name))
             .DefaultIfEmpty(ServiceLevel.Unmeasured).ToList();
-        var level = levels.Min() < ServiceLevel.Partial && levels.Max() >= ServiceLevel.Partial ? ServiceLevel.Partial : levels.Min();
+        var level = levels.Min() < ServiceLevel.Partial && levels.Max() >= ServiceLevel.Reachable ? ServiceLevel.Partial : levels.Min();
         var rate = ServiceSums.Of(status, now).Sum(sum => (double)(sum.Carries?.Cps ?? 0));
         var title =
             rate > 0 && level >= ServiceLevel.Partial ? new Phrase("Path_Rate", ("n", Ages.Short((ulong)rate))) : new("Path_Clients");

@@ -33,7 +33,9 @@ public sealed record SecondsLane(
     private static List<SecondsLane> Draw(ClusterStatus status, DateTimeOffset now)
     {
         var left = DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds() + 1 - Count);
-        var all = ClusterView.Of(status).Groups.Where(PathBoxes.IsEntry).Select(group => Draw(status, group, left)).ToList();
+        var groups = ClusterView.Of(status).Groups.Where(PathBoxes.IsEntry).ToList();
+        var tested = groups.FindAll(group => group.IsWanted && group.Addresses.Any());
+        var all = (groups.Count > MostLanes && tested.Count > 0 ? tested : groups).Select(group => Draw(status, group, left)).ToList();
         if (all.Count <= MostLanes)
             return all;
         var worst = all.MaxBy(lane => (lane.Seconds.Count(level => level <= ServiceLevel.Partial), lane.Owners!.Count))!;
@@ -70,7 +72,7 @@ public sealed record SecondsLane(
     private static IEnumerable<(DateTimeOffset From, DateTimeOffset To, ServiceLevel Level)> Downtimes(ClusterStatus status, string group)
     {
         var view = ClusterView.Of(status);
-        foreach (var move in view.Moves.Where(move => move.Group == group && move.IsFailover))
+        foreach (var move in view.Moves.Where(move => move.Group == group && move.IsOutage))
             yield return (move.Since, status.At, ServiceLevel.EstimatedDown);
         foreach (var story in status.Failovers.Where(story => story.Group == group && story is { ClientGapMs: null, DowntimeMs: > 0 }))
         {
