@@ -9,6 +9,9 @@ namespace ClusterPortal.Server.Live.Availability;
 /// <summary>The outages of one cluster that may be too short for a status to show: the downtime of moves, and the gaps of probes.</summary>
 internal sealed class EventGaps
 {
+    /// <summary>A gap that ends this soon after a group's first start is part of that start, while a director fills its table.</summary>
+    private const long WarmUpMicroseconds = 15_000_000;
+
     /// <summary>The other nodes' events about a move arrive within this time.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(3);
 
@@ -47,13 +50,13 @@ internal sealed class EventGaps
                 || topology.Groups.FirstOrDefault(g => Vips(g).Contains(target.IdnHost, StringComparer.Ordinal)) is not { } group)
                 continue;
             var start = history.LastOrDefault(e => e.Is(EventKind.GroupStarted, "group", group.Name) && !group.OnEveryMember
-                && e.Order <= gap.Order && e.Order >= gap.Order - ((ms + Scene.LaterMs) * 1_000));
+                && e.Order <= gap.Order && e.Order >= gap.Order - (ms * 1_000) - WarmUpMicroseconds);
             if (start is not null)
                 starts.Add(start);
             if (start?.Order >= gap.Order - (ms * 1_000))
                 continue; // it is the downtime of that move
             var service = Services(topology, group).FirstOrDefault(s => s.Address == target.IdnHost && s.Port == target.Port);
-            var cause = new OutageCause(OutageCause.Probe, Sentence.Text($"The probe {gap.Node} got no answer from {target.Authority}."));
+            OutageCause cause = new(OutageCause.Probe, Sentence.Text($"{target.Authority} did not answer, as seen by {gap.Node}."));
             probed.Add((gap, start, Spans(status, gap, gap, ms, cause,
                 [service is null ? (SubjectKind.Group, group.Name) : (SubjectKind.Service, service.Name)])));
         }
@@ -61,9 +64,9 @@ internal sealed class EventGaps
         var arrivals = Arrival.Of(starts, history, status.Topology).ToList();
         return
         [
-            // Just after its first start, a director is still filling its table.
             .. probed.Where(one => !arrivals.Exists(arrival => arrival.GapEnded?.Id == one.Gap.Id
-                    || (arrival.Started.Id == one.Start?.Id && arrival.Story.Cause == OrderCause.FirstStart)))
+                    || (arrival.Started.Id == one.Start?.Id && arrival.Story.Cause == OrderCause.FirstStart
+                        && one.Gap.Order - arrival.Started.Order < WarmUpMicroseconds)))
                 .SelectMany(one => one.Spans, (_, span) => span with { IsMeasured = true }),
             .. arrivals.SelectMany(arrival => Of(arrival, status, topology)),
         ];

@@ -11,7 +11,7 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
     private const double EarlierMs = 5_000;
 
     /// <summary>A probe notices a loss only after its timeout, and its clock is not a node's.</summary>
-    public const double LaterMs = 2_000;
+    private const double LaterMs = 2_000;
 
     public ClusterEvent First => History[Trouble.At];
 

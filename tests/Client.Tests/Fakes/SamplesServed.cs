@@ -31,7 +31,8 @@ public static class SamplesServed
     public static IncidentPage Incidents(IncidentQuery query, DateTimeOffset now)
     {
         var causes = Of(SubjectKind.Service, "http", now).Outages.Select(outage => outage.Cause).ToList();
-        var failover = Ended(1, 312, causes[0]) with { Measured = true, FailoverId = Samples.Story().Id };
+        var story = Samples.Story();
+        var failover = Ended(1, 312, causes[0]) with { StartedAt = story.StartedAt, Measured = true, FailoverId = story.Id };
         List<Incident> all = query.Planned == true ? [Ended(30, 5, causes[0] with { MoveCause = OrderCause.Failback })] :
         [
             failover,

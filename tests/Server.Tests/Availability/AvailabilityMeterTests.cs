@@ -214,7 +214,7 @@ public sealed class AvailabilityMeterTests
     public void A_gap_just_after_the_first_start_is_no_incident()
     {
         Happen(0, "lb1", EventKind.GroupStarted, ("group", "vip"));
-        Happen(300, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "175"));
+        Happen(2_500, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "175"));
         Play(Served, 10);
         Assert.Empty(Listed());
     }
@@ -222,7 +222,7 @@ public sealed class AvailabilityMeterTests
     private void RunOn(string node)
     {
         Happen(0, node, EventKind.GroupStarted, ("group", "vip"));
-        Play(Served, 10);
+        Play(Served, 20);
     }
 
     private void AssertOneRecord(string cause, long ms, bool measured)
