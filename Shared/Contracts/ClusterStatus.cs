@@ -20,7 +20,7 @@ public sealed record ClusterStatus
 
     /// <value>For the dashboard; null in a stored or transmitted snapshot.</value>
     [System.Text.Json.Serialization.JsonIgnore]
-    public Status.RecentService? Recent { get; init; }
+    public RecentService? Recent { get; init; }
 
     /// <value>The cluster's overall state; null in snapshots of earlier releases.</value>
     public Verdict? Verdict { get; init; }

@@ -124,7 +124,7 @@ public sealed class ClusterView
     public MoveView? LeadingMove => MoveView.Leading(this);
 
     /// <value>Those among the recent events, newest first.</value>
-    public IReadOnlyList<ProbeGap> Gaps => _gaps ??= [.. ProbeGap.Of(this)];
+    public IReadOnlyList<ProbeGap> Gaps => _gaps ??= [.. ProbeGaps.Of(this)];
 
     public ServiceLevels Levels => _levels ??= new(this);
 

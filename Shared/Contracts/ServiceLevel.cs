@@ -1,4 +1,4 @@
-namespace ClusterPortal.Shared.Status;
+namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>What is known of a group's clients at one moment, the worst first.</summary>
 public enum ServiceLevel

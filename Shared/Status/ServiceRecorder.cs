@@ -2,29 +2,26 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Status;
 
-/// <summary>
-/// What each group's clients got in the last two minutes, and which nodes ran it. Immutable; a portal keeps it in memory.
-/// </summary>
-public sealed record RecentService(IReadOnlyDictionary<string, RecentGroup> Groups, IReadOnlyList<ProbeGap> Gaps)
+/// <summary>Adds a snapshot to the last two minutes.</summary>
+public static class ServiceRecorder
 {
-    public static readonly TimeSpan Length = TimeSpan.FromMinutes(2);
-    public static readonly RecentService None = new(new Dictionary<string, RecentGroup>(StringComparer.Ordinal), []);
-
     private const int MostGaps = 1_000;
 
-    public RecentService With(ClusterView view)
+    public static RecentService With(this RecentService recent, ClusterView view)
     {
+        ArgumentNullException.ThrowIfNull(recent);
         ArgumentNullException.ThrowIfNull(view);
         return new(
             view.Groups.DistinctBy(group => group.Name, StringComparer.Ordinal)
-                .ToDictionary(group => group.Name, group => Follow(view, group), StringComparer.Ordinal),
-            [.. view.Gaps.UnionBy(Gaps.Where(gap => view.Status.At - gap.To < Length), gap => gap.Id).Take(MostGaps)]);
+                .ToDictionary(group => group.Name, group => Follow(recent, view, group), StringComparer.Ordinal),
+            [.. view.Gaps.UnionBy(recent.Gaps.Where(gap => view.Status.At - gap.To < RecentService.Length), gap => gap.Id)
+                .Take(MostGaps)]);
     }
 
     /// <summary>The portal learns late of a failed test and of a silent node, so both count from when they began.</summary>
-    private RecentGroup Follow(ClusterView view, GroupView group)
+    private static RecentGroup Follow(RecentService recent, ClusterView view, GroupView group)
     {
-        var (known, now) = (Groups.GetValueOrDefault(group.Name) ?? new([], []), view.Status.At);
+        var (known, now) = (recent.Groups.GetValueOrDefault(group.Name) ?? new([], []), view.Status.At);
         var level = view.Levels.Tested(group.Name);
         if (level == ServiceLevel.EstimatedDown && group.Owners.Count == 0 && known.Owners is [] or [(_, "")])
             level = ServiceLevel.Unmeasured; // the group has yet to start, or its owner to connect to this portal
@@ -47,12 +44,7 @@ public sealed record RecentService(IReadOnlyDictionary<string, RecentGroup> Grou
     {
         if (track is [.., var last] && EqualityComparer<T>.Default.Equals(last.Value, value))
             return track;
-        var expired = track.Count(step => now - step.From > Length) - 1;
+        var expired = track.Count(step => now - step.From > RecentService.Length) - 1;
         return [.. track.Skip(expired).Where(step => step.From < from), (from, value)];
     }
 }
-
-/// <summary>Each value holds until the next one.</summary>
-/// <param name="Owners">The names, separated by commas; empty: no reporting node.</param>
-public sealed record RecentGroup(
-    IReadOnlyList<(DateTimeOffset From, ServiceLevel Value)> Levels, IReadOnlyList<(DateTimeOffset From, string Value)> Owners);

@@ -4,10 +4,8 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Status;
 
-/// <summary>A time in which a probe got no answer from a VIP of a group. A probe says so seconds before any test has failed.</summary>
-/// <param name="Id">Of the event that shows it.</param>
-/// <param name="To">Null: the probe still waits.</param>
-public sealed record ProbeGap(long Id, string Group, DateTimeOffset From, DateTimeOffset? To)
+/// <summary>Finds the probes' gaps among a snapshot's events.</summary>
+internal static class ProbeGaps
 {
     /// <summary>By then the tests show the outage. A probe that was stopped never ends its gap.</summary>
     private static readonly TimeSpan LongestOpen = TimeSpan.FromSeconds(10);
