@@ -19,6 +19,7 @@ usage: ./portal demo VERB [NODE]
   link              print a new sign-in link
   status            show whether each host is on, off or cut
   run NODE COMMAND  run a command on a host, e.g. run client curl -s http://192.168.2.254/lvs_testpage.html
+                    or run lvs-master clusterportal-agent status
 
 Hosts: lvs-master, lvs-backup, web1, web2, gateway, client.
 TEXT
@@ -83,6 +84,7 @@ run_on() {
   local host=${1:-} inner own=(); shift || true
   is_host "$host" || fail "There is no host \"$host\": it is one of ${hosts[*]}."
   [ $# -gt 0 ] || fail "Specify a command to run on $host."
+  [ "$1" != clusterportal-agent ] || set -- "$agent_program" "${@:2}" --state-dir "$data/nodes/$host"
   inner=$(keeper_inside)
   is_root || own=(--user --preserve-credentials)
   exec nsenter "${own[@]}" --target "$inner" --mount --pid --net ip netns exec "$host" "$@"

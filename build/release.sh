@@ -74,6 +74,7 @@ release_program() { # program, arch
     -p:RunAnalyzers=false
   check_locked_packages "${project_of[$1]}"
   find "$folder" \( -name '*.pdb' -o -name '*.dbg' -o -name '*.xml' ! -name 'ClusterPortal.*' \) -delete
+  [ "$1" = server ] || rm -f "$folder"/*.xml # only the OpenAPI document needs the comments
   cp "$release/build/bin/$(basename "$root/${project_of[$1]}"/*.csproj .csproj)/release_linux-$2"/*.deps.json "$folder.deps.json"
   say "$fingerprint" >"$folder.stamp"
 }

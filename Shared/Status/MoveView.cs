@@ -24,11 +24,14 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
     public static bool IsFault(string cause) =>
         cause is OrderCause.NodeLost or OrderCause.ResourceFailed or OrderCause.Condition or EventKind.LeaseLost or EventKind.QuorumLost;
 
-    internal static List<MoveView> Of(ClusterView view) => view.Reports.Count == 0 ? [] :
-    [
-        .. view.Groups.Where(group => group.IsWanted && !group.Declared.OnEveryMember)
-            .Select(group => FromEvents(view, group) ?? FromSilence(view, group)).OfType<MoveView>().Where(move => move.Proceeds(view)),
-    ];
+    internal static List<MoveView> Of(ClusterView view)
+    {
+        var missed = view.Status.RecentEvents.Where(e => e.Kind == EventKind.HeartbeatMissed && e.Data.GetValueOrDefault("count") == "2")
+            .ToLookup(e => e.Data.GetValueOrDefault("peer"), StringComparer.Ordinal);
+        return [.. view.Groups.Where(group => view.Reports.Count > 0 && group.IsWanted && !group.Declared.OnEveryMember)
+            .Select(group => FromEvents(view, group) ?? FromSilence(view, group, missed) ?? FromFailure(view, group)).OfType<MoveView>()
+            .Where(move => move.Proceeds(view))];
+    }
 
     /// <summary>A move hides no split-brain, no outage of a group that stays, and no critical problem that is older than it.</summary>
     internal static MoveView? Leading(ClusterView view)
@@ -62,15 +65,35 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
     private static bool HasStayed(ClusterView view, FailoverStory story, DateTimeOffset since) =>
         story is { To: null, Cause: OrderCause.NodeLost } && view.Status.Nodes.Any(node => node.Name == story.From
             && view.ReportOf(node.Name) is { Membership.Quorate: true } report && report.Runs(story.Group)
-            && (node.ReportedAt - since)?.TotalMilliseconds > 2 * view.Status.Topology.Timing.KeepaliveMs);
+            && node.ReportedAt - since > 2 * Keepalive(view));
 
-    /// <summary>The portal has lost the owner and a probe its answers, before a peer has missed two heartbeats.</summary>
-    private static MoveView? FromSilence(ClusterView view, GroupView group) =>
-        group.Owners.Count == 0 && view.Gaps.FirstOrDefault(gap => gap.Group == group.Name && gap.To is null) is { } open
-        && view.Status.Nodes.FirstOrDefault(node => node.Report?.Runs(group.Name) == true && view.IsSeenByPeers(node.Name)
-            && open.From - node.ReportedAt < Settling) is { } owner
-            ? new(group.Name, owner.Name, To: null, OrderCause.NodeLost, open.From)
+    /// <summary>
+    /// The owner has not reported since a probe lost its answers, or a peer two heartbeats. That is known before a failover's story
+    /// begins, and also for a group whose start is too old for the history.
+    /// </summary>
+    private static MoveView? FromSilence(ClusterView view, GroupView group, ILookup<string?, ClusterEvent> missed)
+    {
+        if ((group.Owners.Count > 0 && !group.Owners.All(missed.Contains))
+            || view.Status.Nodes.Where(node => node.Report?.Runs(group.Name) == true).MaxBy(node => node.ReportedAt)
+                is not { ReportedAt: { } heard } owner)
+            return null;
+        var signs = missed[owner.Name].Select(e => view.OnPortalClock(e.Node, e.At)).Where(at => at > heard + Keepalive(view))
+            .Concat(view.Gaps.Where(gap => gap.Group == group.Name && gap.To is null && group.Owners.Count == 0).Select(gap => gap.From));
+        return signs.Any(at => at - heard < Settling + (2 * Keepalive(view)))
+            ? new(group.Name, owner.Name, To: null, OrderCause.NodeLost, heard)
             : null;
+    }
+
+    /// <summary>An owner's report of its failure overtakes the event, which the portal stores first.</summary>
+    private static MoveView? FromFailure(ClusterView view, GroupView group) =>
+        group is { Owners.Count: 0, Foremost: var (node, report) } && report.HasFailed()
+        && view.Status.Recent?.Groups.GetValueOrDefault(group.Name)?.Owners is [_, ..] owners
+        && (owners[^1].Value == node
+            || (owners is [.., var held, var left] && held.Value == node && view.Status.At - left.From < Settling / 2))
+            ? new(group.Name, node, To: null, OrderCause.ResourceFailed, view.Status.At)
+            : null;
+
+    private static TimeSpan Keepalive(ClusterView view) => TimeSpan.FromMilliseconds(view.Status.Topology.Timing.KeepaliveMs);
 
     private static bool CouldHaveQuorum(ClusterView view) => view.HasQuorum
         || view.Status.Topology.Nodes.Where(node => view.IsReporting(node.Name) || view.IsSeenByPeers(node.Name)).Sum(node => node.Votes)

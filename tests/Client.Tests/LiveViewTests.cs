@@ -105,6 +105,22 @@ public sealed class LiveViewTests : Circuit
         Assert.DoesNotContain("Downtime", Visit().Find(".verdict").TextContent, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1.5, "lvs-master")]
+    [InlineData(0.1, null)]
+    public void Missed_heartbeats_of_a_silent_owner_are_a_failover_also_without_a_story(double silence, string? from)
+    {
+        var status = Samples.Healthy();
+        var missed = Samples.Event(900, "web1", EventKind.HeartbeatMissed, EventSeverity.Debug, ("peer", "lvs-master"), ("count", "2"));
+        status = status with
+        {
+            Nodes = [status.Nodes[0] with { ReportedAt = Samples.Now.AddSeconds(-silence) }, .. status.Nodes.Skip(1)],
+            RecentEvents = [missed with { At = Samples.Now }],
+        };
+
+        Assert.Equal(from, ClusterView.Of(status).LeadingMove?.From);
+    }
+
     [Fact]
     public void Only_colours_and_lines_change_when_a_node_dies()
     {

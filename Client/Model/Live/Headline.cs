@@ -80,6 +80,8 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
             .Any(name => view.Levels.Now(name) <= ServiceLevel.Partial)
             ? words.Say("Headline_ProbeWaits")
             : view.Problems.Any(problem => problem.Code == ProblemCode.ServerLost) ? words.Say("Headline_SomeFail")
+            : view.Evidence.ContainsKey("evidence") && !view.Verdict.Data.ContainsKey("address")
+                ? $"{words.Say("Headline_VipUp")} {words.Clients(view.Evidence)}" // that sentence needs a subject
             : words.Clients(view.Evidence);
     }
 }

@@ -56,7 +56,8 @@ internal sealed class EventGaps
             if (start?.Order >= gap.Order - (ms * 1_000))
                 continue; // it is the downtime of that move
             var service = Services(topology, group).FirstOrDefault(s => s.Address == target.IdnHost && s.Port == target.Port);
-            OutageCause cause = new(OutageCause.Probe, Sentence.Text($"{target.Authority} did not answer, as seen by {gap.Node}."));
+            var cause = FailedServer(history, gap, service)
+                ?? new(OutageCause.Probe, Sentence.Text($"{target.Authority} did not answer, as seen by {gap.Node}."));
             probed.Add((gap, start, Spans(status, gap, gap, ms, cause,
                 [service is null ? (SubjectKind.Group, group.Name) : (SubjectKind.Service, service.Name)])));
         }
@@ -102,6 +103,14 @@ internal sealed class EventGaps
         return subjects.Select(AvailabilitySpan.SubjectOf).Select(subject =>
             new AvailabilitySpan(status.Cluster.Id, subject, -source.Order, ServedState.NotServed, from, to) { Cause = cause });
     }
+
+    /// <summary>A dead real server gets its share of the requests until its check fails.</summary>
+    private static OutageCause? FailedServer(IReadOnlyList<ClusterEvent> history, ClusterEvent gap, VirtualService? service) =>
+        service is not null && history.LastOrDefault(e => Math.Abs((double)e.Order - gap.Order) < Settling.TotalMicroseconds
+            && e.Is(EventKind.CheckFailed, "service", service.Name)) is { } failed
+            ? new(ProblemCode.ServerDown, Sentence.Text(
+                $"Real server {failed.Said("server")} of {service.Name} is down: {KeyedText.OrLegacy(failed.Said("detail") ?? "")}"))
+            : null;
 
     private static IEnumerable<string> Vips(Group group) => group.Resources.OfType<IpResource>().Select(vip => vip.Address);
 

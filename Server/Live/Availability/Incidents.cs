@@ -18,16 +18,17 @@ internal static class Incidents
     {
         var gaps = SpanRun.Of(spans.Where(span => span.State == ServedState.NotServed)).ToLookup(IsPlanned);
         List<List<SpanRun>> joined = [];
-        string? cause = null;
+        DateTimeOffset? failedOver = null;
         foreach (var gap in gaps[false])
         {
-            // A failover for another reason is another incident, however soon it follows.
-            var own = gap.Spans.Find(span => span.Cause!.Code == OutageCause.Failover)?.Cause!.MoveCause;
-            var isNew = joined.Count == 0 || gap.From - joined[^1][^1].To >= Neighbouring || (own ?? cause) != (cause ?? own);
+            // A failover takes only the gaps right beside it, so that its incident has its cause, timeline and downtime.
+            var isFailover = gap.Spans.Exists(span => span.Cause!.Code == OutageCause.Failover);
+            var isNew = joined.Count == 0 || (failedOver is { } end ? isFailover || gap.From - end > CountedSpans.Blur
+                : gap.From - joined[^1][^1].To >= (isFailover ? CountedSpans.Blur : Neighbouring));
             if (isNew)
                 joined.Add([]);
             joined[^1].Add(gap);
-            cause = isNew ? own : cause ?? own;
+            failedOver = isFailover ? gap.To : isNew ? null : failedOver;
         }
 
         return [.. joined.Concat(gaps[true].Select(move => new List<SpanRun> { move }))
@@ -63,6 +64,7 @@ internal static class Incidents
     private static bool BeganTogether(Incident first, Incident next) =>
         next.StartedAt - first.StartedAt < (first.Planned ? CountedSpans.Blur : Neighbouring)
         && !(next.StartedAt - first.EndedAt > CountedSpans.Blur)
+        && (first.FailoverId.HasValue == next.FailoverId.HasValue || next.StartedAt - first.StartedAt < CountedSpans.Blur)
         && !(first.Groups.SequenceEqual(next.Groups, StringComparer.Ordinal)
             && first.Services.SequenceEqual(next.Services, StringComparer.Ordinal));
 

@@ -219,6 +219,25 @@ public sealed class AvailabilityMeterTests
         Assert.Empty(Listed());
     }
 
+    [Fact]
+    public void Faults_in_quick_succession_each_count_once_and_keep_their_cause()
+    {
+        RunOn("lb1");
+        foreach (var (from, to) in new[] { ("lb1", "lb2"), ("lb2", "lb1") })
+        {
+            Happen(-100, to, EventKind.NodeDead, ("peer", from), ("sinceMs", "2000"));
+            Happen(0, to, EventKind.GroupStarted, ("group", "vip"));
+            Happen(5_000, to, EventKind.NodeUp, ("peer", from));
+            Play(Served, 20);
+            Happen(0, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "200"));
+            Happen(500, to, EventKind.CheckFailed, ("service", "http"), ("server", "192.0.2.21:80"), ("detail", "connection refused"));
+            Play(Served, 20);
+        }
+
+        Assert.Equal(["server-down 200", "failover 2100", "server-down 200", "failover 2100"],
+            Listed().Select(one => $"{one.Cause.Code} {one.DowntimeMs}"));
+    }
+
     private void RunOn(string node)
     {
         Happen(0, node, EventKind.GroupStarted, ("group", "vip"));
