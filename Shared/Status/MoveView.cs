@@ -55,7 +55,7 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
             return null;
         var since = view.OnPortalClock(story.To, story.StartedAt);
         var ended = since.AddMilliseconds(story.Phases.Max(phase => (double?)phase.AtMs) ?? 0);
-        var hasArrived = group.Owners.Any(owner => owner != from);
+        var hasArrived = group.Owners is [var owner] && owner != from;
         var isUnderWay = story.Finished ? !hasArrived && story.To is not null && view.Status.At - ended < Settling / 2
             : !hasArrived || story.To is null || view.Gaps.Any(gap => gap.Group == group.Name && gap.To is null);
         return isUnderWay && !HasStayed(view, story, since) ? new(group.Name, from, story.To, story.Cause, since) : null;

@@ -36,10 +36,14 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
             Data =
             verdict.Data.Where(d => d.Key != "clients").ToDictionary(StringComparer.Ordinal)
         });
+        if (verdict.Grade == "good" && LosesRequests(view))
+            return new("warn", words.Say("Headline_Failing"), $"{fact} {words.Say("Headline_NoCause")}", null, null) { MayPass = true };
         var isRelated = last is { Finished: false } || (now - last?.StartedAt < Recent && !IsBefore(view, last!, cause));
         return new(verdict.Grade, words.Title(verdict), $"{fact} {Clients(view, words)}".TrimEnd(), cause, isRelated ? last : null)
         {
-            MayPass = verdict.Grade == "warn" && now - cause?.Problem.Since < Settling,
+            // These two also appear while a node rejoins, and are then dated from its absence.
+            MayPass = verdict.Grade == "warn" && (now - cause?.Problem.Since < Settling
+                || cause?.Problem.Code is ProblemCode.AgentAway or ProblemCode.ServersUnreachable),
         };
     }
 
@@ -67,6 +71,9 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         && cause is { Problem: { Code: ProblemCode.NodeLost or ProblemCode.NodePartitioned } lost } && lost.Subject == last.From
         && !view.Problems.Any(IsGrave) && !view.Verdict.Data.ContainsKey("previousRule") && !view.Verdict.Data.ContainsKey("ipvs");
 
+    private static bool LosesRequests(ClusterView view) => view.Gaps.Select(gap => gap.Group).Distinct(StringComparer.Ordinal)
+        .Any(name => view.Group(name)!.IsWanted && view.Levels.Now(name) <= ServiceLevel.Partial);
+
     private static bool IsGrave(ClusterProblem problem) =>
         problem is { Severity: ProblemSeverity.Critical, Code: not ProblemCode.NodePartitioned } or { Code: ProblemCode.PartlyServed };
 
@@ -76,9 +83,7 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         if (view.Verdict is { Grade: "unknown" } or { Word: ProblemCode.Observing } || view.Verdict.Data.ContainsKey("ipvs")
             || (view.Problems.Any(IsGrave) && !view.Verdict.Data.ContainsKey("clients")))
             return "";
-        return view.Gaps.Select(gap => gap.Group).Distinct(StringComparer.Ordinal)
-            .Any(name => view.Levels.Now(name) <= ServiceLevel.Partial)
-            ? words.Say("Headline_ProbeWaits")
+        return LosesRequests(view) ? words.Say("Headline_ProbeWaits")
             : view.Problems.Any(problem => problem.Code == ProblemCode.ServerLost) ? words.Say("Headline_SomeFail")
             : view.Evidence.ContainsKey("evidence") && !view.Verdict.Data.ContainsKey("address")
                 ? $"{words.Say("Headline_VipUp")} {words.Clients(view.Evidence)}" // that sentence needs a subject

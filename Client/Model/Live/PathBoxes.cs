@@ -80,6 +80,7 @@ internal sealed class PathBoxes(ClusterStatus status, DateTimeOffset now)
         {
             _ when _view.Moves.Any(move => move.To == node.Name) => ("busy", "Path_TakingOver"),
             _ when _view.Moves.Any(move => move.From == node.Name && move.Cause == OrderCause.NodeLost) => ("bad", "Node_silent"),
+            _ when _view.Moves.Any(move => move.From == node.Name && move.IsFailover) => ("bad", "Group_failed"),
             (_, "no-quorum") when _view.Moves.Count > 0 && _view.Moves.All(move => move.From != node.Name) => ("busy", "Path_Electing"),
             (not "good" and var own, var word) => (own, "Node_" + word),
             _ when isActive => ("good", "Path_Active"),
