@@ -24,7 +24,8 @@ internal static class Incidents
             // A failover takes only the gaps right beside it, so that its incident has its cause, timeline and downtime.
             var isFailover = gap.Spans.Exists(span => span.Cause!.Code == OutageCause.Failover);
             var isNew = joined.Count == 0 || (failedOver is { } end ? isFailover || gap.From - end > CountedSpans.Blur
-                : gap.From - joined[^1][^1].To >= (isFailover ? CountedSpans.Blur : Neighbouring));
+                : isFailover ? gap.From - joined[^1][^1].To >= CountedSpans.Blur
+                : gap.From - joined[^1][^1].To >= Neighbouring || Differs(gap, joined[^1]));
             if (isNew)
                 joined.Add([]);
             joined[^1].Add(gap);
@@ -64,7 +65,7 @@ internal static class Incidents
     private static bool BeganTogether(Incident first, Incident next) =>
         next.StartedAt - first.StartedAt < (first.Planned ? CountedSpans.Blur : Neighbouring)
         && !(next.StartedAt - first.EndedAt > CountedSpans.Blur)
-        && (first.FailoverId.HasValue == next.FailoverId.HasValue || next.StartedAt - first.StartedAt < CountedSpans.Blur)
+        && (first.Cause.Code == next.Cause.Code || next.StartedAt - first.StartedAt < CountedSpans.Blur)
         && !(first.Groups.SequenceEqual(next.Groups, StringComparer.Ordinal)
             && first.Services.SequenceEqual(next.Services, StringComparer.Ordinal));
 
@@ -80,6 +81,13 @@ internal static class Incidents
             FailoverId = worst.FailoverId ?? parts.Max(one => one.FailoverId),
         };
     }
+
+    /// <summary>Joined to a service's own gaps, the outage of its group would be listed twice. A pause of a moment ends nothing.</summary>
+    private static bool Differs(SpanRun gap, List<SpanRun> earlier) => ProblemOf(gap) != ProblemOf(earlier[^1])
+        && gap.From - (ProblemOf(earlier[^1]) is null ? earlier[0].From : earlier[^1].To) >= CountedSpans.Blur;
+
+    /// <summary>Null: only a probe saw it.</summary>
+    private static string? ProblemOf(SpanRun gap) => gap.Spans.Where(span => !span.IsFromEvents).MaxBy(span => span.Length)?.Cause!.Code;
 
     private static bool IsPlanned(SpanRun gap) => gap.To - gap.From <= LongestPlanned
         && gap.Spans.Exists(span =>

@@ -238,6 +238,24 @@ public sealed class AvailabilityMeterTests
             Listed().Select(one => $"{one.Cause.Code} {one.DowntimeMs}"));
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(20)]
+    public void An_outage_of_the_group_after_gaps_of_its_service_is_listed_once(int pause)
+    {
+        RunOn("lb1");
+        foreach (var seconds in new[] { 20, 20, pause })
+        {
+            Happen(0, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "200"));
+            Play(Served, seconds);
+        }
+
+        Play(Waiting.Without("lb1", "web1"), 11);
+        Play(Served, 5);
+
+        Assert.Equal(["group-down 10000", "probe 600"], Listed().Select(one => $"{one.Cause.Code} {one.DowntimeMs}"));
+    }
+
     private void RunOn(string node)
     {
         Happen(0, node, EventKind.GroupStarted, ("group", "vip"));
