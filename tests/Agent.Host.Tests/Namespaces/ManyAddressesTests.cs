@@ -19,6 +19,7 @@ public sealed class ManyAddressesTests(ITestOutputHelper output)
     public void In_one_group() => Check(groups: 1, ipv6Every: 2);
 
     [RootFact]
+    [Trait("Suite", "soak")]
     public void In_as_many_groups_as_allowed() => Check(TopologyRules.MaxGroups, ipv6Every: 10);
 
     private static IpResource Resource(IPAddress address, int number) =>

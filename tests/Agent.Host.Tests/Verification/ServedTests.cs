@@ -11,6 +11,7 @@ public sealed class ServedTests
     {
         using var cluster = Start(nodes: 3, moves: true);
         cluster.Until(() => cluster.IsCalm() && cluster.Owner == 1, "lb1 does not serve");
+        WaitFor(cluster, "Its client check passes on lb2, witness"); // only a test that has passed can stop passing
         var repair = cluster.HangProxy(1);
         cluster.Until(() => cluster.Holders() is [2], "the VIP does not move");
         WaitFor(cluster, "192.0.2.100 served");

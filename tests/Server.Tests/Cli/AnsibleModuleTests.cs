@@ -14,7 +14,7 @@ public sealed class AnsibleModuleTests(PortalFixture portal) : IDisposable
     private readonly string _name = Samples.Name();
 
     [FoundFact(Playbook)]
-    [Trait("Suite", "extended")]
+    [Trait("Suite", "soak")]
     public async Task The_module_plans_applies_once_and_logs_no_secret()
     {
         await InstallAsync();

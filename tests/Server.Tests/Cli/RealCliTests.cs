@@ -77,6 +77,7 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
     });
 
     [RootFact]
+    [Trait("Suite", "soak")]
     public Task Following_events_misses_nothing_while_the_portal_is_down() => AsAdminAsync(async cluster =>
     {
         using var follow = _user.Start("events", "--follow", "--node", "c", "--limit", "1000", "-o", "json");

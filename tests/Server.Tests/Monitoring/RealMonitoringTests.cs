@@ -38,6 +38,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
     public void Dispose() => _client.Dispose();
 
     [RootFact]
+    [Trait("Suite", "soak")]
     public async Task An_agent_serves_metrics_without_the_portal_past_stuck_clients_and_after_a_restart()
     {
         await _cluster.StartAsync();
