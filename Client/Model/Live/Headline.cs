@@ -31,11 +31,8 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
             return new(verdict.Grade, words.Say("Headline_FailedOver", ("node", last.To)), $"{why} {Clients(view, words)}", cause, last);
         }
 
-        var fact = words.Sentence(verdict with
-        {
-            Data =
-            verdict.Data.Where(d => d.Key != "clients").ToDictionary(StringComparer.Ordinal)
-        });
+        var withoutClients = verdict.Data.Where(one => one.Key != "clients").ToDictionary(StringComparer.Ordinal);
+        var fact = words.Sentence(verdict with { Data = withoutClients });
         if (verdict.Grade == "good" && LosesRequests(view))
             return new("warn", words.Say("Headline_Failing"), $"{fact} {words.Say("Headline_NoCause")}", null, null) { MayPass = true };
         var isRelated = last is { Finished: false } || (now - last?.StartedAt < Recent && !IsBefore(view, last!, cause));
@@ -59,10 +56,9 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         var text = words.Say(move.To is null || view.Moves.Count > 1 ? "Headline_Leaves" : "Headline_Goes",
             ("cause", move.IsFailover ? words.Word("Cause", move.Cause) : words.Say("Headline_Planned")),
             ("what", what), ("node", move.To));
-        return new(move.IsFailover
-            ? "bad" : "busy", words.Say(move.IsFailover ? "Headline_FailingOver" : "Headline_Moving", ("node", move.From)),
-            $"{text} {words.Say(view.Levels.Now(move.Group) == ServiceLevel.Down ? "Headline_NoAnswer" : "Headline_MayWait")}", null,
-                null);
+        var (grade, title) = move.IsFailover ? ("bad", "Headline_FailingOver") : ("busy", "Headline_Moving");
+        var clients = words.Say(view.Levels.Now(move.Group) == ServiceLevel.Down ? "Headline_NoAnswer" : "Headline_MayWait");
+        return new(grade, words.Say(title, ("node", move.From)), $"{text} {clients}", Cause: null, Move: null);
     }
 
     /// <summary>The group has left a node that is still missing, and nothing worse has happened.</summary>
