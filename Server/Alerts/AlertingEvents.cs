@@ -10,7 +10,7 @@ public static class AlertingEvents
     private static readonly TimeSpan Oldest = TimeSpan.FromMinutes(10);
 
     /// <summary>What no problem covers. A group's start is sent only if it ends a failover.</summary>
-    private static readonly FrozenSet<string> Kinds = FrozenSet.ToFrozenSet(
+    internal static readonly FrozenSet<string> Kinds = FrozenSet.ToFrozenSet(
         [
             EventKind.GroupStarted, EventKind.FallbackOn, EventKind.FallbackOff, EventKind.PoolLow, EventKind.PoolRestored,
             EventKind.CertificateEnding, EventKind.FenceDeviceDistrusted,

@@ -19,16 +19,12 @@ public sealed class PortalMetrics(LiveClusters live, Database database, NpgsqlDa
 
     private readonly ConditionalWeakTable<LiveCluster, FailoverTally> _failovers = [];
 
-    public static IReadOnlyList<Metric<PortalMetrics>> Own { get; } =
+    public static IReadOnlyList<Metric<ScrapedPortal>> Own { get; } =
     [
-        new("clusterportal_build_info", "The portal's version", _ => [new(1, ("version", Version))]),
+        new("clusterportal_build_info", "1, with the portal's version", _ => [new(1, ("version", Version))]),
         new("clusterportal_database_up", "1 when the portal reaches its database", p => [Sample.Of(p.DatabaseUp)]),
-        new("clusterportal_sign_in_failures_total", "Failed sign-ins at this replica", p => [new(p.SignInFailures)]),
+        new("clusterportal_sign_in_failures_total", "Failed sign-ins at this portal; add the portals up", p => [new(p.SignInFailures)]),
     ];
-
-    private bool DatabaseUp => !database.Away;
-
-    private long SignInFailures => signIns.Failures;
 
     /// <param name="nodes">Include the series of each node's report.</param>
     public async Task<IEnumerable<string>> LinesAsync(bool nodes)
@@ -42,7 +38,7 @@ public sealed class PortalMetrics(LiveClusters live, Database database, NpgsqlDa
                 undelivered?.GetValueOrDefault(status.Cluster.Id, UndeliveredAlerts.None));
         }).DistinctBy(c => c.Status.Cluster.Name, StringComparer.Ordinal).ToList();
         var text = new MetricText();
-        return text.Lines(Own, [this], _ => [])
+        return text.Lines(Own, [new(!database.Away, signIns.Failures)], _ => [])
             .Concat(text.Lines(nodes ? ClusterMetrics.All.Append(ClusterMetrics.Lateness) : ClusterMetrics.All, clusters,
                 c => [("cluster", c.Status.Cluster.Name)]))
             .Concat(text.Lines(NodeMetrics.All, nodes ? [.. clusters.SelectMany(c => c.Reporting)] : [], n => n.Identify()))

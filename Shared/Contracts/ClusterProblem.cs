@@ -13,7 +13,7 @@ public sealed record ClusterProblem
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? KeyHasItem { get; init; }
 
-    /// <value>The kind of problem, as a stable word such as <c>node-lost</c>. docs/troubleshooting.md lists them.</value>
+    /// <value>The kind of problem, as a stable word such as <c>node-lost</c>. docs/problems.md lists them.</value>
     public required string Code { get; init; }
 
     /// <value>How urgent it is.</value>

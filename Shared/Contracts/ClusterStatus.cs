@@ -143,6 +143,6 @@ public sealed record AddressOwner(string Address, string? Node);
 
 /// <summary>How things stand, as a word the dashboard has a sentence for, with its particulars.</summary>
 /// <param name="Grade">How well the cluster is: good, warn, bad or unknown.</param>
-/// <param name="Word">healthy, healthy-bare, on-standby, node-lost, no-agent, split, degraded, no-quorum, address-nowhere, address-twice, service-dead, not-served, waiting-for-agents, blind, table-drift.</param>
+/// <param name="Word">One of <see cref="VerdictWord"/>.</param>
 /// <param name="Data">Details by name, which depend on the word.</param>
 public sealed record Verdict(string Grade, string Word, IReadOnlyDictionary<string, string> Data);

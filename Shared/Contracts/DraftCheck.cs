@@ -93,16 +93,71 @@ public sealed record DraftAnswer(IReadOnlyList<DraftFinding> Findings, bool Comp
 /// <param name="Detail">A clause that does not name the node, so that equal findings of several nodes can be merged.</param>
 public sealed record DraftFinding(string Pointer, string Code, string Detail, DraftEffect Effect)
 {
+    /// <summary>
+    /// The interface of a VIP, route, heartbeat path, condition or sync daemon is missing, down or without a carrier. Or no interface has
+    /// the network of a VIP or gateway, or the node's heartbeat address.
+    /// </summary>
     public const string InterfaceMissing = "interface-missing";
+
+    /// <summary>
+    /// A program or script of a resource, condition, hook or health check is missing or not executable. Or a systemd unit, device, domain
+    /// file or mount point is missing.
+    /// </summary>
     public const string ProgramMissing = "program-missing";
+
+    /// <summary>The node lacks the <see href="resources.md#ocf-and-fence-agents">OCF or fence agent</see>.</summary>
     public const string AgentMissing = "agent-missing";
+
+    /// <summary>
+    /// The metadata of the OCF or fence agent requires a parameter that is not set. Up to 32 agents of an existing cluster are checked.
+    /// </summary>
+    public const string ParameterMissing = "parameter-missing";
+
+    /// <summary>The OCF or fence agent has no parameter of that name.</summary>
+    public const string ParameterUnknown = "parameter-unknown";
+
+    /// <summary>A value does not fit the agent's metadata.</summary>
+    public const string ParameterValue = "parameter-value";
+
+    /// <summary>A timeout is shorter than the OCF agent advises.</summary>
+    public const string TimeoutBelowAdvice = "timeout-below-advice";
+
+    /// <summary>The OCF or fence agent lacks an action that the topology needs.</summary>
+    public const string ActionUnknown = "action-unknown";
+
+    /// <summary>A new VIP is an address that the node already has.</summary>
     public const string AddressOwn = "address-own";
+
+    /// <summary>Another host, with this MAC address, answers the <see href="resources.md#new-vips">probe</see> for a new VIP.</summary>
     public const string AddressInUse = "address-in-use";
+
+    /// <summary>
+    /// The network of a VIP would take destinations from a wider route through a gateway or another interface, as with <c>/8</c> in place
+    /// of <c>/24</c>.
+    /// </summary>
     public const string RouteShadowed = "route-shadowed";
+
+    /// <summary>
+    /// The routing daemon does not answer, or has no established session for a <see href="guides/routed.md">routed VIP</see>.
+    /// </summary>
     public const string RoutingDown = "routing-down";
+
+    /// <summary>A routed VIP lies in one of the node's own networks.</summary>
     public const string RoutedOnLink = "routed-on-link";
+
+    /// <summary>Another program has a new probe port, or the device name of a virtual MAC is taken.</summary>
     public const string InUse = "in-use";
+
+    /// <summary>
+    /// No address of a new or altered ping group answers within two rounds of 0.8 s. The plan shows what stops or moves because of that.
+    /// </summary>
     public const string PingSilent = "ping-silent";
+
+    /// <summary>
+    /// A new or altered real server, health check or condition fails when the node tries it for 3 s. A health check with a secret only
+    /// connects, and a condition with a secret or without a result stays a caveat. It is no impact if a server is merely slower, or if
+    /// the draft also alters a resource that might provide the answer.
+    /// </summary>
     public const string CheckFails = "check-fails";
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }

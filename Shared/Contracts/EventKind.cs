@@ -1,291 +1,394 @@
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>
-/// The catalogue of events. In parentheses the names of their particulars. Durations end in Ms, lists are separated by a comma and a blank.
+/// The catalogue of events. docs/events.md is made from the comments.
 /// Each has a sentence in every language of the dashboard (resource <c>Event_</c> and its kind).
 /// </summary>
 public static class EventKind
 {
-    /// <summary>(version, incarnation)</summary>
+    /// <summary>The agent started.</summary>
+    /// <manual section="agents" fields="version, incarnation"/>
     public const string AgentStarted = "agent-started";
 
-    /// <summary>(reason)</summary>
+    /// <summary>The agent stopped or was replaced.</summary>
+    /// <manual section="agents" fields="reason"/>
     public const string AgentStopped = "agent-stopped";
 
-    /// <summary>The agent's buffer was full; so many events are missing (count).</summary>
-    public const string EventsLost = "events-lost";
-
-    /// <summary>(revision)</summary>
-    public const string RevisionApplied = "revision-applied";
-
-    /// <summary>(revision, reason)</summary>
-    public const string RevisionRefused = "revision-refused";
-
-    /// <summary>A peer's heartbeat is later than a keepalive and a half (peer, count, sinceMs): count is how many in a row.</summary>
-    public const string HeartbeatMissed = "heartbeat-missed";
-
-    /// <summary>"Late heartbeat": over warntime (peer, intervalMs).</summary>
-    public const string HeartbeatLate = "heartbeat-late";
-
-    /// <summary>(peer, path)</summary>
-    public const string PathUp = "path-up";
-
-    /// <summary>(peer, path, sinceMs)</summary>
-    public const string PathDown = "path-down";
-
-    /// <summary>Heard both ways (peer).</summary>
-    public const string NodeUp = "node-up";
-
-    /// <summary>"node X: is dead": not heard both ways for deadtime (peer, sinceMs).</summary>
-    public const string NodeDead = "node-dead";
-
-    /// <summary>This node computes another partition (members, votes, needed, quorate: true or false).</summary>
-    public const string PartitionChanged = "partition-changed";
-
-    /// <summary>(term, members)</summary>
-    public const string ViewProposed = "view-proposed";
-
-    /// <summary>(term, members, coordinator)</summary>
-    public const string ViewAccepted = "view-accepted";
-
-    /// <summary>Accepted by all its members (term, members, coordinator, votes, needed).</summary>
-    public const string ViewInstalled = "view-installed";
-
-    public const string QuorumGained = "quorum-gained";
-
-    public const string QuorumLost = "quorum-lost";
-
-    /// <summary>The right to run has begun.</summary>
-    public const string LeaseGained = "lease-gained";
-
-    /// <summary>The right to run has ended; everything stops by itself (groups).</summary>
-    public const string LeaseLost = "lease-lost";
-
-    /// <summary>The coordinator waits until every promise to a node has run out (peer, remainingMs).</summary>
-    public const string PromiseWaiting = "promise-waiting";
-
-    /// <summary>They have (peer, waitedMs).</summary>
-    public const string PromiseExpired = "promise-expired";
-
-    /// <summary>The coordinator decides; the causes are those of OrderCause (group, target, reason, from, cause).</summary>
-    public const string OrderGiven = "order-given";
-
-    /// <summary>(group)</summary>
-    public const string GroupStarting = "group-starting";
-
-    /// <summary>"Local Resource acquisition completed" (group, tookMs). The portal adds probedMs if a probe was watching.</summary>
-    public const string GroupStarted = "group-started";
-
-    /// <summary>(group, reason: ordered, lease-lost, standby, agent-stopping, revision)</summary>
-    public const string GroupStopping = "group-stopping";
-
-    /// <summary>(group, tookMs)</summary>
-    public const string GroupStopped = "group-stopped";
-
-    /// <summary>(group, resource, reason)</summary>
-    public const string GroupFailed = "group-failed";
-
-    /// <summary>A stop failed (group, resource, reason).</summary>
-    public const string GroupBlocked = "group-blocked";
-
-    /// <summary>A resource failed and is tried again on the same node (group, resource, failures, threshold).</summary>
-    public const string GroupRestarting = "group-restarting";
-
-    /// <summary>A virtual machine is being copied to another node while it runs (group, target).</summary>
-    public const string MigrationStarted = "migration-started";
-
-    /// <summary>(group, target, tookMs)</summary>
-    public const string MigrationDone = "migration-done";
-
-    /// <summary>If the machine still has to move, it is shut down and booted instead (group, target, reason).</summary>
-    public const string MigrationFailed = "migration-failed";
-
-    /// <summary>"No one owns resources": the group cannot run for now (group, reason: as in a placement's WaitingFor, remedies).</summary>
-    public const string GroupWaiting = "group-waiting";
-
-    /// <summary>"Resetting node X with [STONITH]" (target, reason: silent, stop-failed, on-fail, operator).</summary>
-    public const string NodeFencing = "node-fencing";
-
-    /// <summary>A device or a person says that the node is cut off (target).</summary>
-    public const string NodeFenced = "node-fenced";
-
-    /// <summary>"STONITH of X failed. Retrying..." (target, reason, againMs).</summary>
-    public const string FencingFailed = "fencing-failed";
-
-    /// <summary>Heartbeats contradict the device, which is no longer used for that node (device, target, reason).</summary>
-    public const string FenceDeviceDistrusted = "fence-device-distrusted";
-
-    /// <summary>The node has restored its own access (device).</summary>
-    public const string NodeUnfenced = "node-unfenced";
-
-    /// <summary>
-    /// (address, interface). Here and in the other events of addresses, a batch of more than 16 is one event: address is the first, and
-    /// more counts the others.
-    /// </summary>
-    public const string AddressAdded = "address-added";
-
-    /// <summary>(address, interface)</summary>
-    public const string AddressRemoved = "address-removed";
-
-    /// <summary>A node condition began to fail, or the host lacks something that a resource needs (group, condition, detail).</summary>
-    public const string ConditionFailed = "condition-failed";
-
-    /// <summary>(group, condition, detail)</summary>
-    public const string ConditionRecovered = "condition-recovered";
-
-    /// <summary>A notify hook could not be run, exited with another status than 0, or was killed (group, hook, program, reason).</summary>
-    public const string NotifyFailed = "notify-failed";
-
-    /// <summary>Another program removed a VIP that this node owns, and the agent added it again (address, interface).</summary>
-    public const string AddressRestored = "address-restored";
-
-    /// <summary>Another program removed a route of a running group, and the agent added it again (group, resource, destination).</summary>
-    public const string RouteRestored = "route-restored";
-
-    /// <summary>A BGP session has ended (peering).</summary>
-    public const string PeeringDown = "peering-down";
-
-    /// <summary>A BGP session is established (peering).</summary>
-    public const string PeeringUp = "peering-up";
-
-    /// <summary>The routing daemon exports a VIP of this node (address).</summary>
-    public const string RouteAnnounced = "route-announced";
-
-    /// <summary>The node has given a routed VIP up, or its daemon no longer exports it (address).</summary>
-    public const string RouteWithdrawn = "route-withdrawn";
-
-    /// <summary>The attach command has pointed a VIP at this node (address).</summary>
-    public const string AddressAttached = "address-attached";
-
-    /// <summary>The attach command has begun to fail (address, reason).</summary>
-    public const string AttachFailed = "attach-failed";
-
-    /// <summary>The replica record now excludes these nodes' copies from promotion (group, resource, nodes).</summary>
-    public const string ReplicaStale = "replica-stale";
-
-    /// <summary>No copy is excluded any more (group, resource).</summary>
-    public const string ReplicaInSync = "replica-in-sync";
-
-    /// <summary>The last current copy, on this node, no longer has the recorded data (group, resource).</summary>
-    public const string ReplicaLost = "replica-lost";
-
-    /// <summary>DRBD has suspended writes for three seconds (group, resource, detail).</summary>
-    public const string ReplicaFrozen = "replica-frozen";
-
-    /// <summary>At its start the agent found a resource running that may not run here now, and stopped it (group, resource).</summary>
-    public const string LeftOverStopped = "left-over-stopped";
-
-    /// <summary>A probe found resources running on a node that has no order to run them (group, resource).</summary>
-    public const string CopyFound = "copy-found";
-
-    /// <summary>The group starts on the node where they were found, and keeps them running (group, resource).</summary>
-    public const string CopyAdopted = "copy-adopted";
-
-    /// <summary>A resource turned up after its failed start while the group runs elsewhere, and was stopped (group, resource).</summary>
-    public const string CopyStopped = "copy-stopped";
-
-    /// <summary>A new node changes nothing, because it has a predecessor or is on standby (predecessors).</summary>
-    public const string ObservingStarted = "observing-started";
-
-    /// <summary>The node joins the cluster, and adopts what runs on it (groups).</summary>
-    public const string ObservingEnded = "observing-ended";
-
-    /// <summary>Another program removed or changed the VIP filter, and the agent installed it again (reason).</summary>
-    public const string GateRestored = "gate-restored";
-
-    /// <summary>The kernel answers for it from now on (address, leaseMs).</summary>
-    public const string GateOpened = "gate-opened";
-
-    /// <summary>(address, reason: stopped, expired)</summary>
-    public const string GateClosed = "gate-closed";
-
-    /// <summary>Gratuitous ARP or unsolicited ND (address, interface, count).</summary>
-    public const string ArpSent = "arp-sent";
-
-    /// <summary>Another machine answers for an address that this node holds, twice in a row (address, interface, hardware: its MAC addresses).</summary>
-    public const string DuplicateAddress = "duplicate-address";
-
-    /// <summary>(service, server, detail)</summary>
-    public const string CheckFailed = "check-failed";
-
-    /// <summary>(service, server, detail)</summary>
-    public const string CheckRecovered = "check-recovered";
-
-    /// <summary>Said once a day from two weeks before (service, server, days, ends).</summary>
-    public const string CertificateEnding = "certificate-ending";
-
-    /// <summary>Fewer real servers answer than the service should have (service, up, minimum).</summary>
-    public const string PoolLow = "pool-low";
-
-    /// <summary>(service, up, minimum)</summary>
-    public const string PoolRestored = "pool-restored";
-
-    /// <summary>A fallback command was run (service, verb: start or stop, result: exit code and words).</summary>
-    public const string FallbackCommand = "fallback-command";
-
-    /// <summary>(service, server, weight)</summary>
-    public const string ServerAdded = "server-added";
-
-    /// <summary>Removed, or weight 0 when quiescent (service, server, weight).</summary>
-    public const string ServerRemoved = "server-removed";
-
-    /// <summary>(service, server)</summary>
-    public const string FallbackOn = "fallback-on";
-
-    /// <summary>(service, server)</summary>
-    public const string FallbackOff = "fallback-off";
-
-    /// <summary>The kernel refused a change (operation, reason).</summary>
-    public const string TableRefused = "table-refused";
-
-    /// <summary>The kernel's table was changed by someone else and repaired (what).</summary>
-    public const string TableDrift = "table-drift";
-
-    /// <summary>A change of the table made by someone else holds, as the director's policy says (what).</summary>
-    public const string TableAdopted = "table-adopted";
-
-    /// <summary>A real server that took no new connections has left the table (service, server, reason: ended, deadline).</summary>
-    public const string ServerDrained = "server-drained";
-
-    /// <summary>Someone else changed what forwarding needs of the kernel, and it was repaired (what).</summary>
-    public const string SettingRepaired = "setting-repaired";
-
-    /// <summary>(role, interface)</summary>
-    public const string SyncDaemonStarted = "sync-daemon-started";
-
-    /// <summary>The node leaves the cluster, because the next view needs a write that its disk refuses.</summary>
-    public const string NodeWithdrawn = "node-withdrawn";
-
-    /// <summary>(by)</summary>
-    public const string StandbySet = "standby-set";
-
-    /// <summary>(by)</summary>
-    public const string StandbyCleared = "standby-cleared";
-
-    /// <summary>(group)</summary>
-    public const string PingLost = "ping-lost";
-
-    /// <summary>(group)</summary>
-    public const string PingBack = "ping-back";
-
-    /// <summary>The client probe's first unanswered request (target).</summary>
-    public const string ClientGapStarted = "client-gap-started";
-
-    /// <summary>The first answer after that (target, gapMs, by): gap from the last answer to the first; by is who answered.</summary>
-    public const string ClientGapEnded = "client-gap-ended";
-
-    /// <summary>Said by the portal: an operator's action (verb, target, by).</summary>
-    public const string OperatorAction = "operator-action";
-
-    /// <summary>Said by the portal (agent's node).</summary>
+    /// <summary>The agent connected to the portal.</summary>
+    /// <manual section="agents"/>
     public const string AgentConnected = "agent-connected";
 
-    /// <summary>Said by the portal.</summary>
+    /// <summary>The portal lost the agent's connection.</summary>
+    /// <manual section="agents"/>
     public const string AgentDisconnected = "agent-disconnected";
 
-    /// <summary>Said by the portal (reason: the kind of alert, subject, message). Some kinds add more.</summary>
+    /// <summary>The portal found a lasting fault. The reason is the kind of alert, and some kinds add fields.</summary>
+    /// <manual section="agents" fields="reason, subject, message"/>
     public const string AlertOpened = "alert-opened";
 
-    /// <summary>Said by the portal (reason: the kind of alert, subject, message).</summary>
+    /// <summary>The portal found that the fault has ended.</summary>
+    /// <manual section="agents" fields="reason, subject, message"/>
     public const string AlertResolved = "alert-resolved";
+
+    /// <summary>The agent's event buffer overflowed.</summary>
+    /// <manual section="agents" fields="count"/>
+    public const string EventsLost = "events-lost";
+
+    /// <summary>The agent accepted a revision.</summary>
+    /// <manual section="agents" fields="revision"/>
+    public const string RevisionApplied = "revision-applied";
+
+    /// <summary>The agent rejected a revision.</summary>
+    /// <manual section="agents" fields="revision, reason"/>
+    public const string RevisionRefused = "revision-refused";
+
+    /// <summary>A user ran an action.</summary>
+    /// <manual section="agents" fields="verb, target, by"/>
+    public const string OperatorAction = "operator-action";
+
+    /// <summary>The node entered standby.</summary>
+    /// <manual section="agents" fields="by"/>
+    public const string StandbySet = "standby-set";
+
+    /// <summary>The node left standby.</summary>
+    /// <manual section="agents" fields="by"/>
+    public const string StandbyCleared = "standby-cleared";
+
+    /// <summary>
+    /// The node <see href="agent.md#a-full-or-failing-disk">leaves the cluster</see>, because the next view needs a write that its disk
+    /// refuses.
+    /// </summary>
+    /// <manual section="agents"/>
+    public const string NodeWithdrawn = "node-withdrawn";
+
+    /// <summary>A heartbeat is later than 1.5 keepalives; <c>count</c> says how many in a row.</summary>
+    /// <manual section="membership" fields="peer, count, sinceMs"/>
+    public const string HeartbeatMissed = "heartbeat-missed";
+
+    /// <summary>A heartbeat arrived later than warntime, and its agent had not restarted.</summary>
+    /// <manual section="membership" fields="peer, intervalMs"/>
+    public const string HeartbeatLate = "heartbeat-late";
+
+    /// <summary>A heartbeat path to a peer recovered.</summary>
+    /// <manual section="membership" fields="peer, path"/>
+    public const string PathUp = "path-up";
+
+    /// <summary>A heartbeat path to a peer failed.</summary>
+    /// <manual section="membership" fields="peer, path, sinceMs"/>
+    public const string PathDown = "path-down";
+
+    /// <summary>Heartbeats pass in both directions.</summary>
+    /// <manual section="membership" fields="peer"/>
+    public const string NodeUp = "node-up";
+
+    /// <summary>Heartbeats have not passed both ways for deadtime.</summary>
+    /// <manual section="membership" fields="peer, sinceMs"/>
+    public const string NodeDead = "node-dead";
+
+    /// <summary>The node computed a new partition.</summary>
+    /// <manual section="membership" fields="members, votes, needed, quorate"/>
+    public const string PartitionChanged = "partition-changed";
+
+    /// <summary>The node proposed a new membership.</summary>
+    /// <manual section="membership" fields="term, members"/>
+    public const string ViewProposed = "view-proposed";
+
+    /// <summary>The node accepted a new membership.</summary>
+    /// <manual section="membership" fields="term, members, coordinator"/>
+    public const string ViewAccepted = "view-accepted";
+
+    /// <summary>All its members accepted a new membership.</summary>
+    /// <manual section="membership" fields="term, members, coordinator, votes, needed"/>
+    public const string ViewInstalled = "view-installed";
+
+    /// <summary>The node's partition gained quorum.</summary>
+    /// <manual section="membership"/>
+    public const string QuorumGained = "quorum-gained";
+
+    /// <summary>The node's partition lost quorum.</summary>
+    /// <manual section="membership"/>
+    public const string QuorumLost = "quorum-lost";
+
+    /// <summary>The node may run groups.</summary>
+    /// <manual section="membership"/>
+    public const string LeaseGained = "lease-gained";
+
+    /// <summary>The node must stop its groups.</summary>
+    /// <manual section="membership" fields="groups, reason"/>
+    public const string LeaseLost = "lease-lost";
+
+    /// <summary>The coordinator waits for a lost node's lease to expire.</summary>
+    /// <manual section="membership" fields="peer, group, remainingMs"/>
+    public const string PromiseWaiting = "promise-waiting";
+
+    /// <summary>A lost node's lease has expired.</summary>
+    /// <manual section="membership" fields="peer, group, waitedMs"/>
+    public const string PromiseExpired = "promise-expired";
+
+    /// <summary>A ping group stopped answering.</summary>
+    /// <manual section="membership" fields="group"/>
+    public const string PingLost = "ping-lost";
+
+    /// <summary>A ping group answers again.</summary>
+    /// <manual section="membership" fields="group"/>
+    public const string PingBack = "ping-back";
+
+    /// <summary>The coordinator placed a group, for this <see href="problems.md#why-a-group-moved">cause</see>.</summary>
+    /// <manual section="groups" fields="group, target, reason, from, cause"/>
+    public const string OrderGiven = "order-given";
+
+    /// <summary>The group is starting.</summary>
+    /// <manual section="groups" fields="group"/>
+    public const string GroupStarting = "group-starting";
+
+    /// <summary>The group has started. The portal adds <c>probedMs</c> if a probe was watching.</summary>
+    /// <manual section="groups" fields="group, tookMs"/>
+    public const string GroupStarted = "group-started";
+
+    /// <summary>
+    /// The group is stopping, for a reason such as <c>ordered</c>, <c>lease-lost</c>, <c>standby</c>, <c>agent-stopping</c> or
+    /// <c>revision</c>.
+    /// </summary>
+    /// <manual section="groups" fields="group, reason"/>
+    public const string GroupStopping = "group-stopping";
+
+    /// <summary>The group has stopped.</summary>
+    /// <manual section="groups" fields="group, tookMs"/>
+    public const string GroupStopped = "group-stopped";
+
+    /// <summary>A resource failed and restarts on the same node.</summary>
+    /// <manual section="groups" fields="group, resource, failures, threshold"/>
+    public const string GroupRestarting = "group-restarting";
+
+    /// <summary>A virtual machine is being copied to another node while it runs.</summary>
+    /// <manual section="groups" fields="group, target"/>
+    public const string MigrationStarted = "migration-started";
+
+    /// <summary>The copy is complete, and the target resumes it.</summary>
+    /// <manual section="groups" fields="group, target, tookMs"/>
+    public const string MigrationDone = "migration-done";
+
+    /// <summary>A live migration failed. If the machine still has to move, it is shut down and booted.</summary>
+    /// <manual section="groups" fields="group, target, reason"/>
+    public const string MigrationFailed = "migration-failed";
+
+    /// <summary>The group failed on this node.</summary>
+    /// <manual section="groups" fields="group, resource, reason"/>
+    public const string GroupFailed = "group-failed";
+
+    /// <summary>A stop failed.</summary>
+    /// <manual section="groups" fields="group, resource, reason"/>
+    public const string GroupBlocked = "group-blocked";
+
+    /// <summary>The group <see href="problems.md#why-a-group-is-waiting">cannot run for now</see>.</summary>
+    /// <manual section="groups" fields="group, reason, remedies"/>
+    public const string GroupWaiting = "group-waiting";
+
+    /// <summary>
+    /// A <see href="placement.md#conditions">condition</see> began to fail, or the host lacks something that a resource needs.
+    /// </summary>
+    /// <manual section="groups" fields="group, condition, detail"/>
+    public const string ConditionFailed = "condition-failed";
+
+    /// <summary>A condition passes again.</summary>
+    /// <manual section="groups" fields="group, condition, detail"/>
+    public const string ConditionRecovered = "condition-recovered";
+
+    /// <summary>A notify hook failed or was killed.</summary>
+    /// <manual section="groups" fields="group, hook, program, reason"/>
+    public const string NotifyFailed = "notify-failed";
+
+    /// <summary>A new node <see href="guides/migration.md">observes</see> and changes nothing.</summary>
+    /// <manual section="groups" fields="predecessors"/>
+    public const string ObservingStarted = "observing-started";
+
+    /// <summary>The node joins the cluster and adopts what runs on it.</summary>
+    /// <manual section="groups" fields="groups"/>
+    public const string ObservingEnded = "observing-ended";
+
+    /// <summary>A probe found an <see href="placement.md#unordered-copies">unordered copy</see>.</summary>
+    /// <manual section="groups" fields="group, resource"/>
+    public const string CopyFound = "copy-found";
+
+    /// <summary>The group starts where an unordered copy runs, and keeps it running.</summary>
+    /// <manual section="groups" fields="group, resource"/>
+    public const string CopyAdopted = "copy-adopted";
+
+    /// <summary>A resource turned up after its failed start, and the agent stopped it.</summary>
+    /// <manual section="groups" fields="group, resource"/>
+    public const string CopyStopped = "copy-stopped";
+
+    /// <summary>At its start the agent stopped a resource that may not run on this node now.</summary>
+    /// <manual section="groups" fields="group, resource"/>
+    public const string LeftOverStopped = "left-over-stopped";
+
+    /// <summary>The <see href="guides/drbd.md">replica record</see> excludes these nodes' copies from promotion.</summary>
+    /// <manual section="groups" fields="group, resource, nodes"/>
+    public const string ReplicaStale = "replica-stale";
+
+    /// <summary>The replica record excludes no copy any more.</summary>
+    /// <manual section="groups" fields="group, resource"/>
+    public const string ReplicaInSync = "replica-in-sync";
+
+    /// <summary>
+    /// The last current copy, on this node, was <see href="guides/drbd.md#replace-a-disk-or-a-node">replaced or overwritten</see>.
+    /// </summary>
+    /// <manual section="groups" fields="group, resource"/>
+    public const string ReplicaLost = "replica-lost";
+
+    /// <summary>DRBD has suspended writes for three seconds.</summary>
+    /// <manual section="groups" fields="group, resource, detail"/>
+    public const string ReplicaFrozen = "replica-frozen";
+
+    /// <summary>The agent restored a deleted route.</summary>
+    /// <manual section="groups" fields="group, resource, destination"/>
+    public const string RouteRestored = "route-restored";
+
+    /// <summary>A BGP session ended.</summary>
+    /// <manual section="groups" fields="peering"/>
+    public const string PeeringDown = "peering-down";
+
+    /// <summary>A BGP session was established.</summary>
+    /// <manual section="groups" fields="peering"/>
+    public const string PeeringUp = "peering-up";
+
+    /// <summary>The routing daemon began to export a VIP.</summary>
+    /// <manual section="groups" fields="address"/>
+    public const string RouteAnnounced = "route-announced";
+
+    /// <summary>The node gave a routed VIP up, or its daemon no longer exports it.</summary>
+    /// <manual section="groups" fields="address"/>
+    public const string RouteWithdrawn = "route-withdrawn";
+
+    /// <summary>A VIP's attach command succeeded.</summary>
+    /// <manual section="groups" fields="address"/>
+    public const string AddressAttached = "address-attached";
+
+    /// <summary>A VIP's attach command began to fail.</summary>
+    /// <manual section="groups" fields="address, reason"/>
+    public const string AttachFailed = "attach-failed";
+
+    /// <summary>Fencing began, for the reason <c>silent</c>, <c>stop-failed</c>, <c>on-fail</c> or <c>operator</c>.</summary>
+    /// <manual section="groups" fields="target, reason"/>
+    public const string NodeFencing = "node-fencing";
+
+    /// <summary>A device or an operator confirmed that the node is off.</summary>
+    /// <manual section="groups" fields="target"/>
+    public const string NodeFenced = "node-fenced";
+
+    /// <summary>The node <see href="fencing.md#storage-fencing-and-unfencing">restored its own access</see>.</summary>
+    /// <manual section="groups" fields="device"/>
+    public const string NodeUnfenced = "node-unfenced";
+
+    /// <summary>A device <see href="fencing.md#device-checks">reported a running node as off</see>.</summary>
+    /// <manual section="groups" fields="device, target, reason"/>
+    public const string FenceDeviceDistrusted = "fence-device-distrusted";
+
+    /// <summary>Fencing failed and will be retried.</summary>
+    /// <manual section="groups" fields="target, reason, againMs"/>
+    public const string FencingFailed = "fencing-failed";
+
+    /// <summary>The agent added a VIP.</summary>
+    /// <manual section="vips" fields="address, interface"/>
+    public const string AddressAdded = "address-added";
+
+    /// <summary>The agent removed a VIP.</summary>
+    /// <manual section="vips" fields="address, interface"/>
+    public const string AddressRemoved = "address-removed";
+
+    /// <summary>The agent restored a deleted VIP.</summary>
+    /// <manual section="vips" fields="address, interface"/>
+    public const string AddressRestored = "address-restored";
+
+    /// <summary>The VIP filter began to pass the VIP's traffic.</summary>
+    /// <manual section="vips" fields="address, leaseMs"/>
+    public const string GateOpened = "gate-opened";
+
+    /// <summary>The VIP filter ceased to pass the VIP's traffic, for the reason <c>stopped</c> or <c>expired</c>.</summary>
+    /// <manual section="vips" fields="address, reason"/>
+    public const string GateClosed = "gate-closed";
+
+    /// <summary>The agent reinstalled the VIP filter after another program changed it.</summary>
+    /// <manual section="vips" fields="reason"/>
+    public const string GateRestored = "gate-restored";
+
+    /// <summary>The agent announced a VIP by gratuitous ARP or neighbour advertisement.</summary>
+    /// <manual section="vips" fields="address, interface, count"/>
+    public const string ArpSent = "arp-sent";
+
+    /// <summary>Another host has answered for a VIP twice in a row; <c>hardware</c> is its MAC address.</summary>
+    /// <manual section="vips" fields="address, interface, hardware"/>
+    public const string DuplicateAddress = "duplicate-address";
+
+    /// <summary>A request of a <c>probe</c> got no answer.</summary>
+    /// <manual section="vips" fields="target"/>
+    public const string ClientGapStarted = "client-gap-started";
+
+    /// <summary>A <c>probe</c> got an answer again. The gap runs from the previous answer, and <c>by</c> says who answered.</summary>
+    /// <manual section="vips" fields="target, gapMs, by"/>
+    public const string ClientGapEnded = "client-gap-ended";
+
+    /// <summary>A real server failed its health check.</summary>
+    /// <manual section="balancing" fields="service, server, detail"/>
+    public const string CheckFailed = "check-failed";
+
+    /// <summary>A real server passes its health check again.</summary>
+    /// <manual section="balancing" fields="service, server, detail"/>
+    public const string CheckRecovered = "check-recovered";
+
+    /// <summary>A real server's certificate expires within two weeks. This repeats daily.</summary>
+    /// <manual section="balancing" fields="service, server, days, ends"/>
+    public const string CertificateEnding = "certificate-ending";
+
+    /// <summary>The number of healthy servers fell below <c>minimumServers</c>.</summary>
+    /// <manual section="balancing" fields="service, up, minimum"/>
+    public const string PoolLow = "pool-low";
+
+    /// <summary>The number of healthy servers reached <c>minimumServers</c>.</summary>
+    /// <manual section="balancing" fields="service, up, minimum"/>
+    public const string PoolRestored = "pool-restored";
+
+    /// <summary>A real server entered the table.</summary>
+    /// <manual section="balancing" fields="service, server, weight"/>
+    public const string ServerAdded = "server-added";
+
+    /// <summary>A real server left the table, or got weight 0 if the service is quiescent.</summary>
+    /// <manual section="balancing" fields="service, server, weight"/>
+    public const string ServerRemoved = "server-removed";
+
+    /// <summary>A drained server left the table, because its connections <c>ended</c> or at the <c>deadline</c>.</summary>
+    /// <manual section="balancing" fields="service, server, reason"/>
+    public const string ServerDrained = "server-drained";
+
+    /// <summary>The fallback server entered the table.</summary>
+    /// <manual section="balancing" fields="service, server"/>
+    public const string FallbackOn = "fallback-on";
+
+    /// <summary>The fallback server left the table.</summary>
+    /// <manual section="balancing" fields="service, server"/>
+    public const string FallbackOff = "fallback-off";
+
+    /// <summary>The agent ran the fallback command with <c>start</c> or <c>stop</c>.</summary>
+    /// <manual section="balancing" fields="service, verb, result"/>
+    public const string FallbackCommand = "fallback-command";
+
+    /// <summary>The kernel rejected a change to the table.</summary>
+    /// <manual section="balancing" fields="operation, reason"/>
+    public const string TableRefused = "table-refused";
+
+    /// <summary>The agent reverted a manual change to the table.</summary>
+    /// <manual section="balancing" fields="what"/>
+    public const string TableDrift = "table-drift";
+
+    /// <summary>The agent kept a manual change to the table.</summary>
+    /// <manual section="balancing" fields="what"/>
+    public const string TableAdopted = "table-adopted";
+
+    /// <summary>The agent restored a kernel setting for forwarding.</summary>
+    /// <manual section="balancing" fields="what"/>
+    public const string SettingRepaired = "setting-repaired";
+
+    /// <summary>Connection synchronisation started.</summary>
+    /// <manual section="balancing" fields="role, interface"/>
+    public const string SyncDaemonStarted = "sync-daemon-started";
 }

@@ -22,7 +22,7 @@ public sealed record NodeEvent
 
     public EventSeverity Severity { get; init; }
 
-    /// <value>The particulars, by the names that <see cref="EventKind"/> gives.</value>
+    /// <value>The particulars, by the names that docs/events.md gives for the kind.</value>
     public IReadOnlyDictionary<string, string> Data { get; init; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
 
     public IReadOnlyDictionary<string, KeyedMessage>? KeyedData { get => KeyedText.Of(Data); init => Data = KeyedText.Link(Data, value); }

@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.Contracts;
 /// </summary>
 public static class OrderCause
 {
-    /// <summary>The coordinator knows of no previous owner.</summary>
+    /// <summary>The coordinator knows of no previous owner: the group is new, or the coordinator's agent has restarted.</summary>
     public const string FirstStart = "start";
 
     /// <summary>The owner left the view without a shutdown notice, or its agent restarted and lost the group.</summary>

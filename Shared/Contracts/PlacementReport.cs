@@ -47,8 +47,8 @@ public sealed record RemedyReport(string Action, string? Node = null, string? Gr
 /// <param name="Node">The node that was considered for the group.</param>
 /// <param name="Verdict">What placement decided about the node: chosen, possible or ruled-out.</param>
 /// <param name="Score">The node's score for the group. A higher one is preferred.</param>
-/// <param name="Reason">Word: preferred, sticky, lower-score, not-member, standby, maintenance, no-role, failed, constraint, ping-lost,
-/// disabled, not-preferred, condition, host, not-ready, retry.</param>
+/// <param name="Reason">For a node that is ruled out: <see cref="ExclusionReason"/>. Otherwise preferred, sticky, lower-score,
+/// not-ready, retry, move, failback, maintenance, unmanaged or clone.</param>
 public sealed record CandidateReport(string Node, string Verdict, int? Score, string Reason)
 {
     /// <value>For the reason condition: the condition's name. For host: the resource that lacks something.</value>

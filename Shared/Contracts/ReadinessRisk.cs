@@ -9,7 +9,7 @@ namespace ClusterPortal.Shared.Contracts;
 /// What would follow: outage (groups run nowhere), split-brain (groups run twice) or no-real-server (services have none left).
 /// </param>
 /// <param name="Affected">The groups; for no-real-server the virtual services.</param>
-/// <param name="Reason">A stable word; docs/dashboard.md lists them.</param>
+/// <param name="Reason">One of <see cref="RiskReason"/>. docs/problems.md explains them.</param>
 /// <param name="Message">What would happen, in English.</param>
 /// <param name="Remedy">Why, and what to do about it, in English.</param>
 public sealed record ReadinessRisk(

@@ -8,9 +8,10 @@ public static class VerdictMetrics
     public static IReadOnlyList<Metric<ClusterView>> All { get; } =
     [
         new("clusterportal_healthy", "1 when the verdict is good", c => [Sample.Of(c.Verdict.Grade == "good")]),
-        new("clusterportal_verdict", "1 for the verdict",
+        new("clusterportal_verdict", "1 for the current verdict",
             c => [new(1, ("grade", c.Verdict.Grade), ("verdict", c.Verdict.Word))]),
-        new("clusterportal_problems", "Problems by code and severity", c => c.Problems.CountBy(p => (p.Code, p.Severity))
+        new("clusterportal_problems", "Problems by code and severity. No series for a code without any",
+            c => c.Problems.CountBy(p => (p.Code, p.Severity))
             .Select(k => new Sample(k.Value, ("code", k.Key.Code), ("severity", k.Key.Severity.ToString().ToLowerInvariant())))),
         new("clusterportal_vip_served", "1 for what the VIP's observers see: served, not-served or unverified",
             c => c.Served.All.Where(s => s.Service is null)

@@ -148,7 +148,7 @@ internal static class ProblemRemedies
         + $"That gives up the attributes and DRBD records. "
         + $"If the removed nodes may still run, it causes split-brain: roll the removal back, and remove one voter at a time.";
 
-    public static Sentence SeeGuide(string code) => $"See {code} in the troubleshooting guide.";
+    public static Sentence SeeGuide(string code) => $"See {code} in the manual's list of problems.";
 
     public static Sentence ReviveAgent(string node) =>
         $"Run \"clusterportal-agent status\" on {node}, and restart the agent's service if it does not answer.";

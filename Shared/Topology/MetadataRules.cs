@@ -29,7 +29,7 @@ public static class MetadataRules
         foreach (var (action, ms) in limits)
         {
             if (metadata.TimeoutMs(action) is { } advised && ms < advised)
-                problems.Add(Warning($"{at}/{action}TimeoutMs", "timeout-below-advice",
+                problems.Add(Warning($"{at}/{action}TimeoutMs", DraftFinding.TimeoutBelowAdvice,
                     $"{agent} recommends {advised} ms for {action}, and {resource.Name} allows {ms} ms."));
         }
 
@@ -63,7 +63,7 @@ public static class MetadataRules
         foreach (var needed in known.Where(p => p is { Required: true, Deprecated: false, Default: null }))
         {
             if (!IsGiven(needed.Name) && !IsGiven(needed.Replaces))
-                yield return Warning(at + "/parameters", "parameter-missing", $"{agent} requires the parameter {needed.Name}.");
+                yield return Warning(at + "/parameters", DraftFinding.ParameterMissing, $"{agent} requires the parameter {needed.Name}.");
         }
 
         foreach (var (name, value) in known.Count > 0 ? given : [])
@@ -74,7 +74,7 @@ public static class MetadataRules
             // Some agents declare a type that their own default does not have.
             else if (value != TopologyDiff.Blot && Misfit(parameter, parameter.Default ?? "") is null
                 && Misfit(parameter, value) is { } why)
-                yield return Warning(pointer, "parameter-value", why);
+                yield return Warning(pointer, DraftFinding.ParameterValue, why);
         }
     }
 
@@ -91,10 +91,10 @@ public static class MetadataRules
     };
 
     private static ValidationProblem Unknown(string at, string agent, string name) =>
-        Warning(at, "parameter-unknown", $"{agent} has no parameter {name}. Check its spelling.");
+        Warning(at, DraftFinding.ParameterUnknown, $"{agent} has no parameter {name}. Check its spelling.");
 
     private static ValidationProblem NoAction(string at, string agent, string action) =>
-        Warning(at, "action-unknown", $"{agent} has no action {action}.");
+        Warning(at, DraftFinding.ActionUnknown, $"{agent} has no action {action}.");
 
     private static ValidationProblem Warning(string at, string code, Sentence message) =>
         ProblemLimits.Shortened(ValidationProblem.Of(at, code, message, "warning"));

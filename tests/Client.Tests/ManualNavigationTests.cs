@@ -10,7 +10,8 @@ namespace ClusterPortal.Client.Tests;
 public sealed class ManualNavigationTests : Circuit
 {
     [Theory]
-    [InlineData("GROUP-blocked", "manual/troubleshooting#group-blocked")]
+    [InlineData("GROUP-blocked", "manual/problems#group-blocked")]
+    [InlineData("email", "manual/monitoring#alerts-by-email")]
     [InlineData("  rollout staged ", "manual/changes#staged-rollout")]
     [InlineData("脑裂", "manual/zh-Hans/")]
     public void Enter_opens_the_best_result(string query, string target)
@@ -22,12 +23,37 @@ public sealed class ManualNavigationTests : Circuit
         Assert.Contains(target, Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("port", "^ports?$")]
+    [InlineData("lease", "^leases?$")]
+    [InlineData("watchd", "^watchdog")]
+    public void A_search_matches_whole_words_or_else_completes_the_last(string query, string pattern)
+    {
+        var hits = ManualSearch.Find(query, "en").Where(hit => hit.Match.Length > 0).ToList();
+
+        Assert.NotEmpty(hits);
+        Assert.All(hits, hit => Assert.Matches("(?i)" + pattern, hit.Match));
+        Assert.All(hits, hit => Assert.DoesNotMatch(@"[a-z]\0|\0[a-z]", $"{hit.Before}\0{hit.After}"));
+    }
+
+    [Theory]
+    [InlineData("events#path-down", "events#path-down")]
+    [InlineData("events#nothing", "events#nothing")]
+    public void A_released_link_leads_to_where_its_text_is_now(string link, string target)
+    {
+        var navigation = Services.GetRequiredService<NavigationManager>();
+        navigation.NavigateTo("manual/" + link);
+        Render<ManualPage>(p => p.Add(m => m.Address, link.Split('#')[0]));
+
+        Assert.EndsWith("manual/" + target, navigation.Uri, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_search_needs_every_word_and_has_limits()
     {
         Assert.Empty(ManualSearch.Find("quorum (.*<b>", "en"));
         Assert.Empty(ManualSearch.Find(" ", "en"));
-        Assert.Equal(ManualSearch.MostHits, ManualSearch.Find("e".PadRight(ManualSearch.LongestQuery) + "zzzz", "en").Count);
+        Assert.Equal(ManualSearch.MostHits, ManualSearch.Find("node".PadRight(ManualSearch.LongestQuery) + "zzzz", "en").Count);
         Assert.Contains(ManualSearch.Find("ARP_IGNORE", "en"), hit => hit.Match == "arp_ignore");
     }
 
@@ -46,5 +72,5 @@ public sealed class ManualNavigationTests : Circuit
     [Fact]
     public void A_pipe_in_a_table_has_no_backslash() => Assert.Contains(
         Render<ManualPage>(p => p.Add(m => m.Address, "cli")).FindAll("td code"),
-        code => code.TextContent == "alerts [test|silence|end-silence]");
+        code => code.TextContent == "--allow interruption|none|stop");
 }

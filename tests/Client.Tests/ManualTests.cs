@@ -24,7 +24,7 @@ public sealed class ManualTests
     public void Every_page_and_problem_links_to_a_section_that_exists()
     {
         var pages = MenuPage.All.Select(page => page.Section);
-        var codes = typeof(ProblemCode).GetFields().Where(field => field.IsLiteral).Select(field => (string)field.GetValue(null)!);
+        var codes = typeof(ProblemCode).GetFields().Concat(typeof(NodeWarning).GetFields()).Select(field => (string)field.GetValue(null)!);
 
         Assert.All(pages.Concat(["import", "password"]).Select(ManualLinks.OfPage), AssertExists);
         Assert.All(codes.Select(ManualLinks.OfProblem), AssertExists);
@@ -42,7 +42,7 @@ public sealed class ManualTests
     [Theory]
     [InlineData("../Server/Program.cs")]
     [InlineData("/etc/passwd")]
-    [InlineData("images/map.png")]
+    [InlineData("images/demo.png")]
     [InlineData("nothing")]
     public void Other_addresses_are_no_pages(string address) => Assert.Null(ManualArticle.Find(address));
 

@@ -8,16 +8,16 @@ if (args is ["scroll"])
     return 0;
 }
 
-if (args is ["film", var frames])
+if (args is ["pictures", var images])
 {
-    await FailoverFilm.RecordAsync(frames);
+    await ManualPictures.TakeAsync(images);
     return 0;
 }
 
 // ./portal look FOLDER [PAGE|VIEW...]: pictures of the pages in the views named, or in all, and what is wrong with them.
 if (args is not ["look", var folder, .. var names])
 {
-    await Console.Error.WriteLineAsync("usage: look FOLDER [PAGE|VIEW...] | film FOLDER | scroll");
+    await Console.Error.WriteLineAsync("usage: look FOLDER [PAGE|VIEW...] | pictures FOLDER | scroll");
     return 2;
 }
 

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Coordination;
 
-/// <summary>What keeps a group from running as planned. docs/placement.md describes each reason.</summary>
+/// <summary>What keeps a group from running as planned. docs/problems.md describes each reason.</summary>
 internal enum WaitReason
 {
     None,

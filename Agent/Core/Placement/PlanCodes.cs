@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Contracts;
+
 namespace ClusterPortal.Agent.Core.Placement;
 
 /// <summary>The strings of a <see cref="CandidateReport"/>, which are part of the API.</summary>
@@ -29,24 +31,24 @@ internal static class PlanCodes
 
     private static string Of(ObstacleKind obstacle) => obstacle switch
     {
-        ObstacleKind.Disabled => "disabled",
-        ObstacleKind.Unmanaged => "unmanaged",
-        ObstacleKind.NoRole => "no-role",
-        ObstacleKind.NotPreferred => "not-preferred",
-        ObstacleKind.NotMember => "not-member",
-        ObstacleKind.Standby => "standby",
-        ObstacleKind.Maintenance => "maintenance",
-        ObstacleKind.Condition => "condition",
-        ObstacleKind.Host => "host",
-        ObstacleKind.CopyElsewhere => "copy-elsewhere",
-        ObstacleKind.StoppedByFailure => "stopped-by-failure",
-        ObstacleKind.Failed => "failed",
-        ObstacleKind.With => "with",
-        ObstacleKind.Apart => "apart",
-        ObstacleKind.After => "after",
-        ObstacleKind.PromotionScore => "promotion-score",
-        ObstacleKind.PingLost => "ping-lost",
-        ObstacleKind.Followers => "followers",
+        ObstacleKind.Disabled => ExclusionReason.Disabled,
+        ObstacleKind.Unmanaged => ExclusionReason.Unmanaged,
+        ObstacleKind.NoRole => ExclusionReason.NoRole,
+        ObstacleKind.NotPreferred => ExclusionReason.NotPreferred,
+        ObstacleKind.NotMember => ExclusionReason.NotMember,
+        ObstacleKind.Standby => ExclusionReason.Standby,
+        ObstacleKind.Maintenance => ExclusionReason.Maintenance,
+        ObstacleKind.Condition => ExclusionReason.Condition,
+        ObstacleKind.Host => ExclusionReason.Host,
+        ObstacleKind.CopyElsewhere => ExclusionReason.CopyElsewhere,
+        ObstacleKind.StoppedByFailure => ExclusionReason.StoppedByFailure,
+        ObstacleKind.Failed => ExclusionReason.Failed,
+        ObstacleKind.With => ExclusionReason.With,
+        ObstacleKind.Apart => ExclusionReason.Apart,
+        ObstacleKind.After => ExclusionReason.After,
+        ObstacleKind.PromotionScore => ExclusionReason.PromotionScore,
+        ObstacleKind.PingLost => ExclusionReason.PingLost,
+        ObstacleKind.Followers => ExclusionReason.Followers,
         _ => throw new ArgumentOutOfRangeException(nameof(obstacle)),
     };
 }

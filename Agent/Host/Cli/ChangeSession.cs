@@ -16,7 +16,11 @@ namespace ClusterPortal.Agent.Host.Cli;
 internal sealed class ChangeSession
 {
     public static readonly Option<string> StateFolder = AgentCommandLine.StateDirOption();
-    public static readonly Option<string[]> Without = new("--without") { Description = "A node that need not answer. Can be repeated." };
+    public static readonly Option<string[]> Without = new("--without")
+    {
+        Description = "A node that need not answer. Can be repeated.",
+        HelpName = "node",
+    };
 
     private readonly JoinSecret _held;
     private readonly Members _members;

@@ -11,8 +11,14 @@ internal sealed class PortalOptions
 {
     private const int LongestToken = 1024;
 
-    private readonly Option<string> _portal = new("--portal") { Description = "https://portal.example, or unix:/path.", Required = true };
-    private readonly Option<string?> _token = new("--token") { Description = "The one-time token from the portal's Access page." };
+    private readonly Option<string> _portal = new("--portal")
+    {
+        Description = "https://portal.example, or unix:/path.",
+        Required = true,
+        HelpName = "url",
+    };
+    private readonly Option<string?> _token =
+        new("--token") { Description = "The one-time token. Other users can see it in the process list." };
     private readonly Option<string?> _tokenFile = new("--token-file") { Description = "A file with the token, or - for standard input." };
     private readonly Option<string?> _fingerprint =
         new("--fingerprint") { Description = "Trust the portal by its public key: sha256//BASE64." };

@@ -24,6 +24,7 @@ internal static class ProbeCommand
         {
             Description = "A URL whose downtime is measured, e.g. http://192.168.2.254/lvs_testpage.html",
             CustomParser = ParseTarget,
+            HelpName = "url",
         };
         var interval = new Option<int>("--interval-ms") { Description = "Milliseconds between requests, 1 to 60,000.", DefaultValueFactory = _ => 20 };
         interval.Validators.Add(result =>

@@ -18,10 +18,18 @@ internal static class RoutingConfigCommand
         var daemon = new Argument<string>("daemon") { Description = "The routing daemon." }.AcceptOnlyFromAmong("bird", "frr");
         var localAs = new Option<uint>("--as") { Description = "This node's AS number.", Required = true };
         var peerAs = new Option<uint>("--peer-as") { Description = "The routers' AS number." };
-        var peers = new Option<string[]>("--peer") { Description = "A router's address; repeatable. Prints a whole file." };
+        var peers = new Option<string[]>("--peer")
+        {
+            Description = "A router's address; repeatable. Prints a whole file.",
+            HelpName = "address",
+        };
         var routerId = new Option<string>("--router-id") { Description = "This node's BGP identifier: its own IPv4 address." };
         var noBfd = new Option<bool>("--no-bfd") { Description = "For routers without BFD." };
-        var existing = new Option<string>("--existing") { Description = "The FRR file that the lines join. Default: what vtysh shows." };
+        var existing = new Option<string>("--existing")
+        {
+            Description = "The FRR file that the lines join. Default: what vtysh shows.",
+            HelpName = "file",
+        };
         var command = new Command("routing-config", "Print the lines with which BIRD or FRR announces routed VIPs.")
         {
             daemon, localAs, peerAs, peers, routerId, noBfd, existing,

@@ -36,7 +36,11 @@ internal static partial class RunCommand
     public static Command Build(TimeProvider time)
     {
         var directory = AgentCommandLine.StateDirOption();
-        var watchdog = new Option<string?>("--watchdog") { Description = "The watchdog device, such as /dev/watchdog. It resets the machine if the agent hangs or cannot stop a service." };
+        var watchdog = new Option<string?>("--watchdog")
+        {
+            Description = "The watchdog device, such as /dev/watchdog. It resets the machine if the agent hangs or cannot stop a service.",
+            HelpName = "device",
+        };
         var seconds = new Option<int>("--watchdog-seconds")
         {
             Description = "The watchdog's timeout.",

@@ -11,6 +11,7 @@ internal static class SettingsOption
     public static Option<string?> Create() => new("--config")
     {
         Description = $"The settings file. With the default state directory, {AgentSettings.DefaultFile} is read if it exists.",
+        HelpName = "file",
     };
 
     // A second agent on this machine, such as a probe, must not take the first one's portal or watchdog.

@@ -21,11 +21,23 @@ internal sealed class SetupCommands
     public Command Init(TimeProvider time)
     {
         var vip = new Option<string[]>("--vip") { Description = "A VIP, such as 192.0.2.100/24. Can be repeated." };
-        var peer = new Option<string[]>("--peer") { Description = "Another node, such as lb2=192.0.2.12. Can be repeated." };
-        var check = new Option<string?>("--check") { Description = "An http, https or tcp URL that must answer on the VIP's node." };
+        var peer = new Option<string[]>("--peer")
+        {
+            Description = "Another node, such as lb2=192.0.2.12. Can be repeated.",
+            HelpName = "name=address",
+        };
+        var check = new Option<string?>("--check")
+        {
+            Description = "An http, https or tcp URL that must answer on the VIP's node.",
+            HelpName = "url",
+        };
         var name = new Option<string?>("--name") { Description = "The cluster's name. Default: this node's." };
         var file = new Option<string?>("--file", "-f") { Description = "A topology in YAML or JSON, instead of the other flags." };
-        var import = new Option<string[]>("--import") { Description = "This host's keepalived.conf, or its folder, instead of --vip." };
+        var import = new Option<string[]>("--import")
+        {
+            Description = "This host's keepalived.conf, or its folder, instead of --vip.",
+            HelpName = "path",
+        };
         var answer = new Option<string[]>("--answer") { Description = "A value that the import lacks.", HelpName = "key=value" };
         var command = new Command("init", "Create a cluster that needs no portal, and start its first node here.")
         {

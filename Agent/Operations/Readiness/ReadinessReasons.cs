@@ -16,26 +16,26 @@ internal static class ReadinessReasons
             var without = topology.Nodes.Where(node => !spare.Exists(other => LocalInterfaces.Uses(node, other))).ToList();
             var joined = topology with { Nodes = [.. topology.Nodes.Except(without)] };
             if (without.Count > 0 && PathLoss.Cuts(status, joined, path).Count == 0)
-                return ("partial-path", RiskRemedies.PartialPath(string.Join(", ", without.Select(node => node.Name))));
+                return (RiskReason.PartialPath, RiskRemedies.PartialPath(string.Join(", ", without.Select(node => node.Name))));
             var names = string.Join(", ", spare.Select(p => p.Name));
-            return ("path-down", RiskRemedies.PathDown(names));
+            return (RiskReason.PathDown, RiskRemedies.PathDown(names));
         }
 
         if (topology.Paths.Count > 1)
-            return ("same-interface", RiskRemedies.SameInterface(path.Interface));
-        return ("single-path", RiskRemedies.SinglePath);
+            return (RiskReason.SameInterface, RiskRemedies.SameInterface(path.Interface));
+        return (RiskReason.SinglePath, RiskRemedies.SinglePath);
     }
 
-    public static (string Reason, Sentence Remedy) ForPreviousRule(QuorumChange change) => ("quorum-pending",
+    public static (string Reason, Sentence Remedy) ForPreviousRule(QuorumChange change) => (RiskReason.QuorumPending,
         RiskRemedies.QuorumPending(string.Join(", ", change.WaitingFor)));
 
     public static (string Reason, Sentence Remedy) ForNode(
         ClusterStatus status, ClusterTopology topology, FailureOutcome outcome, string lost, string group)
     {
         if (topology.Nodes.Count == 1)
-            return ("one-node", RiskRemedies.OneNode);
+            return (RiskReason.NoOtherNode, RiskRemedies.OneNode);
         if (topology.Groups.Any(declared => declared.Name == group && declared.IsActiveActive()))
-            return ("last-director", RiskRemedies.LastDirector);
+            return (RiskReason.LastDirector, RiskRemedies.LastDirector);
         var plan = outcome.Reports.OrderByDescending(r => r.Membership.Quorate).SelectMany(r => r.Placement)
             .FirstOrDefault(p => p.Group == group);
         if (outcome.After[group].Any() || !outcome.Reports.Any(r => r.Membership.Quorate))
@@ -46,7 +46,7 @@ internal static class ReadinessReasons
             "maintenance" => InMaintenance(plan.WaitingOn ?? lost),
             "cleanup" => Failed(plan.WaitingOn ?? lost),
             _ when plan?.Candidates.Any(c => ClusterView.Of(status).Group(group)?.FollowsLeader(c.Condition) == true) == true =>
-                ("leader", RiskRemedies.Leader),
+                (RiskReason.Leader, RiskRemedies.Leader),
             _ => Candidates(status, plan?.Candidates ?? [], lost),
         };
     }
@@ -67,7 +67,7 @@ internal static class ReadinessReasons
         var broken = FencePlan.Levels(topology, node).SelectMany(level => level).Select(d => d.Name).Distinct(StringComparer.Ordinal)
             .Where(device => status.Nodes.Any(n => n.Report?.FenceDevices.Any(f => f.Device == device && !f.Ok) == true));
         if (string.Join(", ", broken) is { Length: > 0 } names)
-            return ("fence-device-down", RiskRemedies.FenceDeviceDown(node, names));
+            return (RiskReason.FenceDeviceDown, RiskRemedies.FenceDeviceDown(node, names));
         return (FailoverRisk.NoFencing, RiskRemedies.NoFencing(node));
     }
 
@@ -79,23 +79,25 @@ internal static class ReadinessReasons
         return other.Reason switch
         {
             "not-member" => Missing(other.Node),
-            "standby" when StandbyCause.Of(status, other.Node) is { } cause => ("standby", StandbyCause.Remedy(cause, other.Node)),
-            "standby" => ("standby", RiskRemedies.Standby(other.Node)),
+            "standby" when StandbyCause.Of(status, other.Node) is { } cause =>
+                (RiskReason.Standby, StandbyCause.Remedy(cause, other.Node)),
+            "standby" => (RiskReason.Standby, RiskRemedies.Standby(other.Node)),
             "maintenance" => InMaintenance(other.Node),
             "failed" or "stopped-by-failure" => Failed(other.Node),
-            "condition" or "host" => ("condition", RiskRemedies.Condition(other.Condition, other.Node)),
-            "unmanaged" => ("unmanaged", RiskRemedies.Unmanaged),
-            "with" or "after" or "apart" or "followers" or "constraint" => ("constraint", RiskRemedies.Constraint(other.Node)),
-            _ => ("other", RiskRemedies.Other),
+            "condition" or "host" => (RiskReason.Condition, RiskRemedies.Condition(other.Condition, other.Node)),
+            "unmanaged" => (RiskReason.Unmanaged, RiskRemedies.Unmanaged),
+            "with" or "after" or "apart" or "followers" or "constraint" =>
+                (RiskReason.Constraint, RiskRemedies.Constraint(other.Node)),
+            _ => (RiskReason.Other, RiskRemedies.Other),
         };
     }
 
     private static (string, Sentence) Missing(string nodes) =>
-        ("node-missing", RiskRemedies.NodeMissing(nodes));
+        (RiskReason.NodeMissing, RiskRemedies.NodeMissing(nodes));
 
     private static (string, Sentence) InMaintenance(string node) =>
-        ("maintenance", RiskRemedies.Maintenance(node));
+        (RiskReason.Maintenance, RiskRemedies.Maintenance(node));
 
     private static (string, Sentence) Failed(string node) =>
-        ("failed", RiskRemedies.Failed(node));
+        (RiskReason.Failed, RiskRemedies.Failed(node));
 }

@@ -22,33 +22,33 @@ internal static class ReadinessRisks
     }
 
     public static ReadinessRisk OfLastServer(string node, IReadOnlyList<string> services) => new(
-        ReadinessRisk.Node, node, ReadinessRisk.NoRealServer, services, "last-real-server",
+        ReadinessRisk.Node, node, ReadinessRisk.NoRealServer, services, RiskReason.LastRealServer,
         Sentence.Text($"If node {node} fails, {Names(services)} would have no real server."),
         Sentence.Text(RiskRemedies.LastRealServer));
 
     public static ReadinessRisk OfLastStandby(string node, IReadOnlyList<string> groups) => new(
-        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, NodeWarning.CannotCommit,
+        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, RiskReason.LastStandby,
         Sentence.Text($"If node {node} fails, {Names(groups)} would have too few replicating standbys to confirm a commit."),
         Sentence.Text(RiskRemedies.LastStandby));
 
     public static ReadinessRisk OfRouter(string router, IReadOnlyList<string> groups) => new(
-        ReadinessRisk.Router, router, ReadinessRisk.Outage, groups, "single-router",
+        ReadinessRisk.Router, router, ReadinessRisk.Outage, groups, RiskReason.SingleRouter,
         Sentence.Text($"If router {router} fails, no node could announce {Names(groups)}."),
         Sentence.Text(RiskRemedies.SingleRouter));
 
     public static ReadinessRisk OfDelivery(string node, IReadOnlyList<string> groups, string successor) => new(
-        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, ProblemCode.DeliveryFailed,
+        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, RiskReason.DeliveryFailed,
         Sentence.Text($"If node {node} fails, {Names(groups)} would run on {successor}, which its traffic cannot reach."),
         Sentence.Text(RiskRemedies.DeliveryFailed(successor)));
 
     public static ReadinessRisk OfLongLease(string node, IReadOnlyList<string> groups) => new(
-        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, NodeWarning.LongLease,
+        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, RiskReason.LongLease,
         Sentence.Text($"If node {node} fails, {Names(groups)} would be down until a lease from a longer deadtime has expired."),
         Sentence.Text(RiskRemedies.LongLease));
 
     /// <summary>A pin ends with the loss of its node, but it overrides the weights of conditions.</summary>
     public static ReadinessRisk OfPin(string group, string node, string condition) => new(
-        ReadinessRisk.Condition, condition, ReadinessRisk.Outage, [group], "pinned",
+        ReadinessRisk.Condition, condition, ReadinessRisk.Outage, [group], RiskReason.Pinned,
         Sentence.Text($"If condition {condition} fails on {node}, {group} would stay there, because a move has pinned it."),
         Sentence.Text(RiskRemedies.Pinned));
 

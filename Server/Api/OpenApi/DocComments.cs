@@ -15,19 +15,27 @@ internal static class DocComments
         .SelectMany(file => XDocument.Load(file, LoadOptions.PreserveWhitespace).Descendants("member"))
         .ToLookup(member => member.Attribute("name")!.Value, StringComparer.Ordinal);
 
-    /// <param name="member">A type or a property. The compiler copies the comment of a record's parameter to its property.</param>
+    /// <param name="member">The compiler copies the comment of a record's parameter to its property.</param>
     public static string? Of(MemberInfo member)
     {
-        var id = member is Type type ? $"T:{type.FullName}" : $"P:{member.DeclaringType!.FullName}.{member.Name}";
-        var comment = Members[id.Replace('+', '.')].Elements().FirstOrDefault(part => part.Name.LocalName is "summary" or "value");
-        return comment is null ? null
-            : string.Join(' ', string.Concat(comment.Nodes().Select(Text)).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
+        var comment = Parts(member).FirstOrDefault(part => part.Name.LocalName is "summary" or "value");
+        return comment is null ? null : string.Join(' ', Content(comment).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
     }
+
+    public static IEnumerable<XElement> Parts(MemberInfo member)
+    {
+        var id = member is Type type ? $"T:{type.FullName}"
+            : $"{(member is FieldInfo ? 'F' : 'P')}:{member.DeclaringType!.FullName}.{member.Name}";
+        return Members[id.Replace('+', '.')].Elements();
+    }
+
+    private static string Content(XElement element) => string.Concat(element.Nodes().Select(Text));
 
     private static string Text(XNode node) => node switch
     {
         XText text => text.Value,
         XElement link when (link.Attribute("cref") ?? link.Attribute("name")) is { } target => Named(target.Value),
+        XElement link when link.Attribute("href") is { } page => $"[{Content(link)}]({page.Value})",
         XElement code => $"`{code.Value}`",
         _ => "",
     };

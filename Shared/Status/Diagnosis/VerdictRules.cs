@@ -126,7 +126,7 @@ internal static class VerdictRules
             _ when data.TryGetValue("warning", out var warning) =>
                 Degraded(NodeFault, ("nodes", subject), ("fault", problem.Code), ("warning", warning)),
             ProblemCode.RevisionUnknown => Degraded(problem.Code, nodes, ("what", data["revision"])),
-            ProblemCode.ClusterSilent when status.Nodes.Any(n => n.Report is not null) => ("blind", []),
+            ProblemCode.ClusterSilent when status.Nodes.Any(n => n.Report is not null) => (VerdictWord.Blind, []),
             ProblemCode.ClusterSilent or ProblemCode.WaitingForAgents => (ProblemCode.WaitingForAgents,
                 [("enrolled", Number(status.Nodes.Count(n => n.Enrolled))), ("total", Number(status.Nodes.Count))]),
             ProblemCode.Observing or ProblemCode.NoAgent or ProblemCode.TableDrift => (problem.Code, [nodes]),
@@ -140,7 +140,7 @@ internal static class VerdictRules
             ProblemCode.GroupDown or ProblemCode.GroupBlocked => Degraded("group-nowhere", ("what", subject)),
             ProblemCode.ServiceDead when data["reason"] == ServiceView.ChecksFail => (problem.Code, [("service", subject)]),
             ProblemCode.ServiceDead => (problem.Code, [("service", subject), ("reason", data["reason"])]),
-            ProblemCode.NodePartitioned => ("split", [nodes]),
+            ProblemCode.NodePartitioned => (VerdictWord.Split, [nodes]),
             ProblemCode.NotServed when data.TryGetValue("reason", out var why) =>
                 (problem.Code, [("what", data["address"]), ("nodes", data["observers"]), ("reason", why)]),
             ProblemCode.PartlyServed when data.TryGetValue("reason", out var why) => Degraded(why, ("what", subject), nodes),
@@ -153,7 +153,8 @@ internal static class VerdictRules
                 Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes, ("variant", "yielded")),
             ProblemCode.ConditionFailed => Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes),
             ProblemCode.RevisionBehind => Degraded("behind", nodes, ("what", Number(status.Cluster.Revision))),
-            ProblemCode.NodeStandby or ProblemCode.GroupPinned when Displaced(view, problem) is { } displaced => ("on-standby", displaced),
+            ProblemCode.NodeStandby or ProblemCode.GroupPinned when Displaced(view, problem) is { } displaced =>
+                (VerdictWord.OnStandby, displaced),
             ProblemCode.NotBalanced => (problem.Code, Healthy(view).Data),
             _ when problem.SubjectKind is SubjectKind.Node or SubjectKind.Cluster => Degraded(problem.Code, nodes),
             _ => Degraded(problem.Code, ("what", subject), nodes),
@@ -178,12 +179,13 @@ internal static class VerdictRules
     {
         var addresses = view.Groups.Where(group => group.IsWanted).SelectMany(group => group.Addresses).ToList();
         return addresses.Count == 0
-            ? ("healthy-bare", Votes(view))
-            : ("healthy", [("address", Names(addresses)), ("node", Names(addresses.SelectMany(view.HoldersOf))), .. Votes(view)]);
+            ? (VerdictWord.HealthyBare, Votes(view))
+            : (VerdictWord.Healthy,
+                [("address", Names(addresses)), ("node", Names(addresses.SelectMany(view.HoldersOf))), .. Votes(view)]);
     }
 
     private static (string, (string, string)[]) Degraded(string reason, params (string, string)[] data) =>
-        ("degraded", [("reason", reason), .. data]);
+        (VerdictWord.Degraded, [("reason", reason), .. data]);
 
     private static (string, string)[] Votes(ClusterView view) =>
         [("votes", Number(view.Quorum!.Votes)), ("total", Number(view.Quorum.VotesTotal)), ("needed", Number(view.Quorum.VotesNeeded))];

@@ -9,14 +9,14 @@ internal sealed class DirectorDescriptor : ResourceDescriptor<DirectorResource>
         ["DirectorResource.virtualServices"] = "The virtual services to balance. Empty: all that name this group.",
         ["DirectorResource.syncDaemon"] = "IPVS connection synchronisation, so that connections survive a failover.",
         ["DirectorResource.drift"] =
-            "How to treat manual changes to the IPVS table. repair (unless set): revert them. adopt: keep them. "
-            + "ignore: keep and report them.",
+            "How to treat manual changes to the IPVS table. repair: revert them. adopt: keep them. "
+            + "ignore: keep and report them. Default: repair.",
         ["DirectorResource.conntrack"] =
-            "Sets net.ipv4.vs.conntrack, which stateful firewall and NAT rules need. It costs throughput. Unchanged unless set.",
+            "Sets net.ipv4.vs.conntrack, which stateful firewall and NAT rules need. It costs throughput. Default: unchanged.",
         ["SyncDaemon.interface"] = "The interface that carries the synchronisation messages.",
         ["SyncDaemon.syncId"] = "Separates clusters on one network: 0 to 255.",
         ["SyncDaemon.maxLength"] = "The size of one message in bytes. 0: derived from the interface's MTU.",
-        ["SyncDaemon.group"] = "A multicast address; 224.0.0.81 unless set.",
+        ["SyncDaemon.group"] = "A multicast address. Default: 224.0.0.81.",
         ["SyncDaemon.port"] = "The UDP port. 0 means 8848.",
         ["SyncDaemon.ttl"] = "The time to live of the messages. 0 means 1.",
     };

@@ -13,7 +13,7 @@ internal sealed class FilesystemDescriptor : ResourceDescriptor<FilesystemResour
         ["FilesystemResource.forceUnmount"] =
             "A stop kills processes that keep the file system busy. If false, the stop fails and lists them.",
         ["FilesystemResource.mustAnswer"] =
-            "The monitor fails if a network file system does not answer. Unless set, only the status shows it.",
+            "The monitor fails if a network file system does not answer. Otherwise only the status shows it.",
     };
 
     protected override ResourceTraits Traits(FilesystemResource disk) =>

@@ -9,15 +9,15 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
     public override Dictionary<string, string> Fields => new(StringComparer.Ordinal)
     {
         ["IpResource.address"] = "The VIP: an IPv4 or IPv6 address without a prefix length.",
-        ["IpResource.prefixLength"] = "The prefix length; 32 or 128 unless set.",
-        ["IpResource.interface"] = "The interface for the VIP; unless set, the one whose connected network contains it.",
+        ["IpResource.prefixLength"] = "The prefix length. Default: 32 or 128.",
+        ["IpResource.interface"] = "The interface for the VIP. Default: the one whose connected network contains it.",
         ["IpResource.label"] = "An address label, such as eth0:0.",
         ["IpResource.broadcast"] = "For IPv4: the broadcast address.",
         ["IpResource.arpBurst"] = "The number of gratuitous ARP or unsolicited neighbour advertisements after a failover.",
         ["IpResource.routed"] = "Announce the VIP through the routing daemon instead of ARP, so that it can move between networks.",
         ["IpResource.attach"] = "A program and its arguments, which make a cloud deliver the VIP to the owner.",
         ["IpResource.virtualMac"] = "A MAC address that moves with an IPv4 VIP, for routers that ignore gratuitous ARP.",
-        ["IpResource.trackCarrier"] = "When false, the group may run where the interface has no carrier. True unless set.",
+        ["IpResource.trackCarrier"] = "When false, the group may run where the interface has no carrier. Default: true.",
         ["VirtualMac.address"] = "A unicast MAC address that is unique in the network, such as 00:00:5e:00:01:33.",
         ["VirtualMac.device"] = "The name of the macvlan device that the agent creates, such as vrrp.51.",
     };

@@ -9,7 +9,7 @@ internal sealed class LsbDescriptor : ResourceDescriptor<LsbResource>
         ["LsbResource.script"] = "The name of a script in /etc/ha.d/resource.d or /etc/init.d.",
         ["LsbResource.arguments"] = "Arguments that precede start, stop or status.",
         ["LsbResource.statusWords"] =
-            "true: the output of status decides, as under heartbeat. false: its exit code. Unset: the output in /etc/ha.d/resource.d.",
+            "true: the output of status decides, as under heartbeat. false: its exit code. Default: true in /etc/ha.d/resource.d.",
     };
 
     protected override ResourceTraits Traits(LsbResource script) =>

@@ -15,7 +15,7 @@ internal sealed class OcfDescriptor : ResourceDescriptor<OcfResource>
         ["OcfResource.coordinated"] =
             "For a promotable clone: its copies share node attributes and are notified of each other's actions, as under Pacemaker.",
         ["OcfResource.notifyTimeoutMs"] =
-            "How long a coordinated copy may take for a notification. The default is monitorTimeoutMs; 0 sends none.",
+            "How long a coordinated copy may take for a notification. 0 sends none. Default: monitorTimeoutMs.",
     };
 
     protected override ResourceTraits Traits(OcfResource ocf) =>

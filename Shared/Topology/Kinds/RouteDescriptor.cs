@@ -11,14 +11,14 @@ internal sealed class RouteDescriptor : ResourceDescriptor<RouteResource>
         ["RouteResource.destination"] = "A network with its prefix length, an address, or default.",
         ["RouteResource.via"] = "The gateway. A route requires via or interface.",
         ["RouteResource.interface"] = "The outgoing interface.",
-        ["RouteResource.table"] = "The number of the routing table. The main table unless set.",
+        ["RouteResource.table"] = "The number of the routing table. Default: the main table.",
         ["RouteResource.tableName"] = "Instead of table: the table's name in the node's /etc/iproute2/rt_tables.",
         ["RouteResource.metric"] = "Among routes to one destination, the lowest metric wins.",
         ["RouteResource.source"] = "The source address of connections that the node opens over this route.",
         ["RouteResource.type"] = "Makes a route that forwards nothing, without via and interface.",
         ["RouteResource.onLink"] = "The gateway is on the interface's link, although it is outside its networks.",
         ["RouteResource.prepend"] = "The route goes before other routes to the same destination. Otherwise such a route fails the start.",
-        ["RouteResource.trackCarrier"] = "When false, the group may run where the interface has no carrier. True unless set.",
+        ["RouteResource.trackCarrier"] = "When false, the group may run where the interface has no carrier. Default: true.",
     };
 
     protected override ResourceTraits Traits(RouteResource route) =>

@@ -13,7 +13,7 @@ internal sealed class RuleDescriptor : ResourceDescriptor<RuleResource>
         ["RuleResource.fwmark"] = "Matches packets with this firewall mark.",
         ["RuleResource.incomingInterface"] = "Matches packets that arrive on this interface.",
         ["RuleResource.outgoingInterface"] = "Matches packets of sockets that are bound to this interface.",
-        ["RuleResource.table"] = "The number of the routing table. The main table unless set.",
+        ["RuleResource.table"] = "The number of the routing table. Default: the main table.",
         ["RuleResource.tableName"] = "Instead of table: the table's name in the node's /etc/iproute2/rt_tables.",
         ["RuleResource.ipv6"] = "Makes a rule without from and to an IPv6 rule.",
     };

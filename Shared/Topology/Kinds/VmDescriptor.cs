@@ -10,9 +10,9 @@ internal sealed class VmDescriptor : ResourceDescriptor<VmResource>
         ["VmResource.hypervisor"] = "The libvirt connection URI.",
         ["VmResource.allowMigrate"] =
             "Migrate the machine live on a move, standby or shutdown. It must be the only resource of its group.",
-        ["VmResource.migrationUri"] = "The target's libvirt URI, with {node} for its name. Unless set, the hypervisor's URI over SSH.",
+        ["VmResource.migrationUri"] = "The target's libvirt URI, with {node} for its name. Default: the hypervisor's URI over SSH.",
         ["VmResource.migrateTimeoutMs"] =
-            "Time limit for a live migration, in milliseconds; 120000 unless set. After a failure the machine is shut down instead.",
+            "Time limit for a live migration, in milliseconds. After a failure the machine is shut down instead. Default: 120000.",
     };
 
     protected override ResourceTraits Traits(VmResource machine) =>

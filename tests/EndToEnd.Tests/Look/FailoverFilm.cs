@@ -1,34 +1,20 @@
 using System.Diagnostics;
 using System.Globalization;
-using ClusterPortal.Benchmarks.Failover;
+using ClusterPortal.Tests.Support;
 using Microsoft.Playwright;
 
 namespace ClusterPortal.EndToEnd.Tests.Look;
 
-/// <summary>The frames of the README's animation: the Status page of a demo whose active director loses its power, in real time.</summary>
+/// <summary>The README's animation: the Status page of a demo whose active director loses its power, in real time.</summary>
 internal static class FailoverFilm
 {
     private static readonly TimeSpan Frame = TimeSpan.FromMilliseconds(400);
 
-    public static async Task RecordAsync(string folder)
+    public static async Task RecordAsync(IPage page, string file, Func<Task> fault)
     {
-        using var demo = new Demonstration();
-        try
-        {
-            await demo.InitializeAsync();
-            await using var session = await BrowserSession.StartAsync(demo.Address, folder, new(ColorScheme.Light, "en", 1440));
-            await session.Page.GotoAsync(demo.SignInLink);
-            await session.Page.Locator("form[action='account/once'] button").ClickAsync();
-            await session.Page.WaitForFunctionAsync(
-                "() => !document.querySelector('.seconds .Unmeasured') && document.querySelector('.verdict.good')", null,
-                new() { Timeout = 300_000, PollingInterval = 1_000 });
-            await ShootAsync(session.Page, folder, () => demo.Lab.DemoAsync(CancellationToken.None, "kill", Lab.Master));
-            await Assertions.Expect(session.Page.Locator(".verdict")).ToContainTextAsync("Failed over to " + Lab.Backup);
-        }
-        finally
-        {
-            await demo.DisposeAsync();
-        }
+        var frames = Directory.CreateDirectory(Path.ChangeExtension(file, "frames")).FullName;
+        await ShootAsync(page, frames, fault);
+        await Child.RunAsync(0, "apngasm", file, Path.Combine(frames, "frame00.png"), "-z0");
     }
 
     private static async Task ShootAsync(IPage page, string folder, Func<Task> fault)

@@ -49,7 +49,7 @@ public sealed class ExampleTests
         return list is null ? excerpt : new JsonObject { ["name"] = "excerpt", [list] = new JsonArray(excerpt) };
     }
 
-    private static ClusterTopology Read(string json)
+    internal static ClusterTopology Read(string json)
     {
         var parsed = CanonicalJson.Parse(json);
         Assert.Empty(parsed.Problems);
@@ -57,6 +57,6 @@ public sealed class ExampleTests
     }
 
     // The introductory and the routed examples have one network. The tutorial explains that warning; no other is allowed.
-    private static void AssertValid(ClusterTopology topology) =>
+    internal static void AssertValid(ClusterTopology topology) =>
         Assert.All(TopologyRules.Check(topology), p => Assert.True(p.Code is "single-path", $"{p.Pointer}: {p.Message}"));
 }

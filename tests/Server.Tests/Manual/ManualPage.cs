@@ -36,10 +36,10 @@ internal sealed partial class ManualPage(string name)
 
     private string Prose => Fence().Replace(Text, "");
 
-    /// <summary>The code spans in the first column of the tables under a second-level heading, or in the whole page.</summary>
-    public IReadOnlyList<string> Entries(string? heading = null)
+    /// <summary>The code spans in the first column of the tables under a second-level heading.</summary>
+    public IReadOnlyList<string> Entries(string heading)
     {
-        var text = heading is null ? Text : Text.Split("\n## ").Single(s => s.StartsWith(heading + "\n", StringComparison.Ordinal));
+        var text = Text.Split("\n## ").Single(s => s.StartsWith(heading + "\n", StringComparison.Ordinal));
         return
         [
             .. text.Split('\n').Where(line => line.StartsWith("| `", StringComparison.Ordinal))

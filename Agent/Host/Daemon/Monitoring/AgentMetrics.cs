@@ -10,7 +10,7 @@ public sealed record AgentMetrics(ReportedNode Node, ClusterTopology? Topology, 
 {
     public static IReadOnlyList<Metric<AgentMetrics>> Own { get; } =
     [
-        new("clusterportal_agent_portal_connected", "1 while the agent is connected to the portal",
+        new("clusterportal_agent_portal_connected", "1 while the agent is connected to the portal. No series without a portal",
             a => a.PortalConnected is { } connected ? [Sample.Of(connected)] : []),
         new("clusterportal_agent_pending_events", "Events that the portal has not stored yet", a => [new(a.PendingEvents)]),
     ];

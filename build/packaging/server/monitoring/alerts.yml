@@ -34,7 +34,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Alerts of {{ $labels.cluster }} do not reach a recipient"
-          description: The cluster's Settings page shows the error. Fix it and send a test alert.
+          description: Run "clusterportal alerts" to see the error. Fix it and send a test alert.
 
       - alert: ClusterPortalSignInFailures
         expr: sum(increase(clusterportal_sign_in_failures_total[10m])) > 50
@@ -157,7 +157,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }} would not survive the loss of one node or path"
-          description: The overview names the failure and the remedy.
+          description: The Status page names the failure and the remedy.
 
       - alert: ClusterPortalFencingFailed
         expr: max by (cluster, node) (increase(clusterportal_fencings_total{result="failed"}[10m])) > 0
@@ -228,7 +228,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.cluster }} reports {{ $labels.code }}"
-          description: See "Node warnings" in the troubleshooting guide.
+          description: Run "clusterportal-agent status" on the node, or look the code up at /manual/problems in the portal.
 
   - name: clusterportal-balancing
     rules:

@@ -3,22 +3,13 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Model.Editing;
 
-namespace ClusterPortal.Server.Tests.Manual;
+namespace ClusterPortal.Server.Tests.Manual.References;
 
-/// <summary>Writes docs/topology.md from the JSON Schema.</summary>
+/// <summary>The sections of docs/topology.md, from the JSON Schema.</summary>
 internal sealed class TopologyReference
 {
-    private const string Introduction = """
-        # Topology reference
-
-        <!-- Generated from the JSON Schema by TopologyReferenceTests. Edit the descriptions in Shared/Topology instead. -->
-
-        A topology describes one cluster, in YAML or JSON. The portal rejects unknown fields, and serves the JSON Schema at
-        `/api/v1/schema/topology.json`. Start from one of the [examples](../examples), and see [how to write the YAML](guides/git.md).
-
-        """;
-
-    private readonly StringBuilder _text = new(Introduction);
+    private readonly StringBuilder _text = new();
+    private readonly TopologyExamples _examples = new();
     private readonly Queue<(string Title, JsonObject Schema)> _sections = new();
     private readonly HashSet<string> _titles = new(StringComparer.Ordinal);
 
@@ -28,7 +19,14 @@ internal sealed class TopologyReference
         page._sections.Enqueue(("Cluster", FormSchema.Root));
         while (page._sections.TryDequeue(out var section))
             page.Section(section.Title, section.Schema);
-        return page._text.ToString();
+        return page._text.ToString().TrimStart();
+    }
+
+    /// <summary>A part that occurs in several places, such as a health check, has one title and so one section.</summary>
+    public static string Title(FormField field)
+    {
+        var name = field.Name == "clientCheck" ? "check" : field.Kind is FieldKind.Parts ? FormSchema.Title(field.Inner!) : field.Label;
+        return char.ToUpperInvariant(name[0]) + name[1..];
     }
 
     private void Section(string title, JsonObject schema)
@@ -40,18 +38,18 @@ internal sealed class TopologyReference
         var common = tables[0].Where(row => tables.Count(rows => rows.Contains(row, StringComparer.Ordinal)) > tables.Count / 2).ToList();
         if (kinds.Count == 0)
         {
-            Table($"## {title}", common);
+            Table($"## {title}\n\n{_examples.Of(title, kind: null)}", common);
             return;
         }
 
-        Table($"## {title}\n\nThe required field `kind` selects one of the kinds below. These fields apply to all of them.", common);
+        Table($"## {title}\n\nThe required field `kind` selects one of the kinds below. These fields apply to all of them.\n", common);
         foreach (var (kind, rows) in kinds.Keys.Zip(tables))
-            Table($"### {title}: `{kind}`", rows.Except(common, StringComparer.Ordinal));
+            Table($"### {title}: `{kind}`\n\n{_examples.Of(title, kind)}", rows.Except(common, StringComparer.Ordinal));
     }
 
     private void Table(string heading, IEnumerable<string> rows) =>
         _text.Append('\n').Append(heading)
-            .Append("\n\n| Field | Type | Default | Description |\n|---|---|---|---|\n").AppendJoin("", rows);
+            .Append("\n| Field | Type | Default | Description |\n|---|---|---|---|\n").AppendJoin("", rows);
 
     private string Row(FormField field, JsonNode? value)
     {
@@ -67,24 +65,28 @@ internal sealed class TopologyReference
             FieldKind.Parts => "list of " + Link(field),
             _ => "string",
         };
-        return $"| `{field.Name}` | {type} | {(field.Required ? "required" : Default(field, value))} | {field.Help} |\n";
+        Assert.False(string.IsNullOrEmpty(field.Help), $"The field {field.Name} has no description.");
+        // An optional field has no default in the schema, so its description ends with it.
+        var parts = field.Help.Split(" Default: ");
+        var usual = field.Required ? "required" : parts is [_, var said] ? Quoted(said.TrimEnd('.')) : Default(field, value);
+        return $"| `{field.Name}` | {type} | {usual} | {parts[0]} |\n";
     }
+
+    private static string Quoted(string value) =>
+        value is "unchanged" or "none" || value.Contains(' ', StringComparison.Ordinal) ? value : $"`{value}`";
 
     private static string Default(FormField field, JsonNode? value) => value switch
     {
         JsonValue scalar => $"`{(scalar.GetValueKind() is JsonValueKind.String ? (string?)scalar : scalar.ToJsonString())}`",
         JsonArray { Count: > 0 } words when field.Kind is FieldKind.Words => $"`[{string.Join(", ", words.Select(w => (string?)w))}]`",
-        _ => "",
+        _ => field.Kind is FieldKind.Switch ? "`false`" : "",
     };
 
-    /// <summary>A part that occurs in several places, such as a health check, gets one section.</summary>
     private string Link(FormField field)
     {
-        var name = field.Kind is FieldKind.Parts ? FormSchema.Title(field.Inner!) : field.Label;
-        if (field.Name == "clientCheck")
-            name = "check";
+        var name = Title(field).ToLowerInvariant();
         if (_titles.Add(name))
-            _sections.Enqueue((char.ToUpperInvariant(name[0]) + name[1..], field.Inner!));
+            _sections.Enqueue((Title(field), field.Inner!));
         return $"[{name}](#{name.Replace(' ', '-')})";
     }
 }

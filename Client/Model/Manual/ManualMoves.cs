@@ -1,0 +1,29 @@
+namespace ClusterPortal.Client.Model.Manual;
+
+/// <summary>Keeps bookmarks and runbooks working that link to the manual of an earlier release.</summary>
+public static class ManualMoves
+{
+    /// <param name="anchor">Without the #; empty if the link has none.</param>
+    /// <returns>Where that page, section or row is now. Null if it has not moved, or is unknown.</returns>
+    public static string? Find(string? address, string anchor)
+    {
+        var page = ManualArticle.Find(address);
+        if (page is not null && (anchor is "" || page.Has(anchor)))
+            return null;
+        var renamed = anchor switch
+        {
+            "problem-codes" => "problems",
+            "warnings-that-change-the-verdict" => "node-warnings",
+            _ => anchor,
+        };
+        // Many problems share their code with an event.
+        var holder = ManualContents.In("en").SelectMany(part => part).OrderBy(entry => entry.Address != "problems")
+            .FirstOrDefault(entry => entry.Article.Has(renamed));
+        return holder is not null ? $"{holder.Link}#{renamed}" : (page, address) switch
+        {
+            (null, "draft-checks") => ManualFiles.Root + "/changes",
+            (null, "dev/behaviour") => ManualFiles.Root + "/dev/protocol",
+            _ => null,
+        };
+    }
+}

@@ -1,0 +1,19 @@
+namespace ClusterPortal.Server.Tests.Manual;
+
+public sealed class PictureTests
+{
+    private static IEnumerable<string> Stored => Names(Directory.GetFiles(Path.Combine(ManualPage.Root, "docs/images")));
+
+    [Fact]
+    public void Every_picture_is_on_a_page() =>
+        Assert.Equal(Stored, Names(ManualPage.All.SelectMany(page => page.Links).Select(link => link.File).Where(IsPicture)));
+
+    [Fact]
+    public void One_command_makes_every_picture() =>
+        Assert.Equal(Stored, Names(new ManualPage("tests/EndToEnd.Tests/Look/ManualPictures.cs").Text.Split('"').Where(IsPicture)));
+
+    private static bool IsPicture(string name) => name.EndsWith(".png", StringComparison.Ordinal);
+
+    private static IEnumerable<string> Names(IEnumerable<string> paths) =>
+        paths.Select(path => Path.GetFileName(path)).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
+}
