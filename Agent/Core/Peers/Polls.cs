@@ -39,6 +39,9 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
 
     private TimeSpan ShortestInterval => cluster.HeartbeatsAreCheap ? new(cluster.Keepalive.Ticks / MostPerKeepalive) : LongestInterval;
 
+    /// <summary>Deadtime beyond three keepalives. Without polls in it, a longer deadtime would leave them no more time.</summary>
+    private TimeSpan Spare => new(Math.Max(0, (cluster.Deadtime - (3 * cluster.Keepalive)).Ticks));
+
     /// <summary>A peer wants an echo.</summary>
     public void Polled() => (_polled, NextDeadline) = (true, step.Now);
 
@@ -73,7 +76,8 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
 
     /// <summary>How long before deadtime the polls begin.</summary>
     private TimeSpan Lead(Peer peer) =>
-        new(Math.Max(Attempts * (LongestInterval + peer.RoundTrip).Ticks, peer.LosesPackets ? LeastLeadUnderLoss.Ticks : 0));
+        new(Math.Max(Attempts * (LongestInterval + peer.RoundTrip).Ticks, peer.LosesPackets ? LeastLeadUnderLoss.Ticks : 0)
+            + (peer.LosesPackets && cluster.HeartbeatsAreCheap ? Spare.Ticks : 0));
 
     /// <summary>A takeover is a chain of changes, and each one that is lost would hold it up until the next keepalive.</summary>
     private Instant ChangeDue(Peer peer) =>

@@ -33,7 +33,7 @@ internal static class PlantedFaults
         new("Polls begin late at the shortest keepalives", "Peers/Polls.cs",
             "peer.LosesPackets ? LeastLeadUnderLoss", "!FAULT && peer.LosesPackets ? LeastLeadUnderLoss"),
         new("A lost change waits for the next keepalive", "Peers/Polls.cs",
-            "peer.LosesPackets &&", "!FAULT && peer.LosesPackets &&"),
+            "peer.LosesPackets && peer.Echoed", "!FAULT && peer.LosesPackets && peer.Echoed"),
         new("Nobody answers with the older key that a peer still uses", "Wire/KeyChoice.cs",
             "if (i != sendWith &&", "if (!FAULT && i != sendWith &&"),
     ];
