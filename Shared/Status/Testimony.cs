@@ -10,6 +10,9 @@ namespace ClusterPortal.Shared.Status;
 /// <param name="holders">The nodes that answer for the VIP.</param>
 internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, IReadOnlyList<string> holders, OwnerTraffic clients)
 {
+    /// <summary>A test that waits later than this does so for another reason, such as a stop and start.</summary>
+    private static readonly TimeSpan AfterYield = TimeSpan.FromSeconds(30);
+
     /// <summary>A passing check outweighs lost ping. A default check that has never passed may have guessed the wrong port.</summary>
     public ServedStatus OfVip(Group group)
     {
@@ -60,6 +63,12 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
             return Served(group, answered, [.. lost.Union(errors)], declared);
         if (lost.Count > 0 && (answered.Count > 0 || !IsOnlyPingLost(lost)))
             return NotServed(group, answered, lost, declared);
+        if (results.Find(s => s.Result.Test == strongest && IsUnansweredSinceYield(s)) is { } former)
+        {
+            var message = (Sentence)$"{former.Node} has yielded it, and no test has been answered since.";
+            return Decided(group, ServedState.NotServed, [former], message) with { FailsFor = [former.Node] };
+        }
+
         if (errors.Count > 0)
             return Suspect(group, errors, $"Its client check fails on {Some(Nodes(errors))}: {DetailOf(errors)}.");
         return lost.Count > 0
@@ -184,6 +193,12 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
             _ => (Sentence)$"No node can test it through the network, because each has the VIP itself.",
         };
     }
+
+    /// <summary>Observer and owner of a pair swap roles in a yield, which does not show that the outage is over.</summary>
+    private bool IsUnansweredSinceYield(Sighting test) =>
+        test.Result is { State: ObservationState.Pending or ObservationState.Local, Since: null } && IsFormerOwner(test)
+        && test.Report.Conditions.Any(mark =>
+            mark.Kind == ConditionReport.ServedKind && mark.Group == test.Result.Group && test.Report.At - mark.Since < AfterYield);
 
     /// <summary>Its result is from before a move. Only a real server keeps a VIP that it does not hold.</summary>
     private bool IsFormerOwner(Sighting local) => !holders.Contains(local.Node, StringComparer.Ordinal)

@@ -93,15 +93,33 @@ public sealed class ServedEvidenceTests
     }
 
     [Theory]
-    [InlineData("lb1", ProblemSeverity.Warning)]
-    [InlineData("lb2", ProblemSeverity.Critical)]
-    [InlineData(null, ProblemSeverity.Warning)]
-    public void A_node_that_is_about_to_rejoin_is_no_worse_to_a_member_than_a_lost_one(string? asker, ProblemSeverity severity)
+    [InlineData(Local, 1, false, ServedState.NotServed)]
+    [InlineData(Pending, 5, false, ServedState.NotServed)]
+    [InlineData(Answered, 5, true, ServedState.Served)]
+    [InlineData(Pending, 5, true, ServedState.Unverified)]
+    [InlineData(Pending, 3_600, false, ServedState.Unverified)]
+    public void A_yield_does_not_end_the_alarm_before_an_answer(ObservationState test, int secondsAgo, bool wasAnswered, ServedState state)
+    {
+        var mark = new ConditionReport { Group = "vip", Name = "served", Kind = "served", State = ConditionState.Failing, RulesOut = true };
+        var view = ClusterView.Of(View(Check).Status.With("lb2", r => r with
+        {
+            Observations = [Check with { State = test, Since = wasAnswered ? r.At : null }],
+            Conditions = [mark with { Since = r.At.AddSeconds(-secondsAgo) }],
+        }));
+        Assert.Equal(state, view.Served.OfGroup("vip")!.State);
+        Assert.Equal(state == ServedState.NotServed, view.Problems.Any(problem => problem.Severity == ProblemSeverity.Critical));
+    }
+
+    [Theory]
+    [InlineData("lb1")]
+    [InlineData("lb2")]
+    [InlineData(null)]
+    public void A_node_that_is_about_to_rejoin_is_no_worse_than_a_lost_one(string? asker)
     {
         var status = View(Check).Status.With("lb2", r => r with { Membership = r.Membership with { Quorate = false } });
         List<NodeReport> reports = [.. status.Nodes.OrderBy(node => node.Name != asker).Select(node => node.Report!)];
         var problems = ClusterView.Of(asker is null ? status : MemberStatus.Of(status.Topology, reports)).Problems;
-        Assert.Equal(severity, problems.Single(problem => problem.Code == ProblemCode.NodePartitioned).Severity);
+        Assert.Equal(ProblemSeverity.Warning, problems.Single(problem => problem.Code == ProblemCode.NodePartitioned).Severity);
     }
 
     private static ClusterView View(VipObservation seen, TrafficReport? traffic = null) => ClusterView.Of(Pictures.Healthy(Checked, "lb1")

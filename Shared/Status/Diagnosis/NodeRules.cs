@@ -46,8 +46,8 @@ internal static class NodeRules
         var lack = report.Conditions.FirstOrDefault(c => c is { Kind: ConditionReport.HostKind, State: ConditionState.Failing });
 
         // A node that has given everything up costs no more than a lost one. To a member with quorum it is lost in any case.
-        var isHarmless = view.Status.SeenFrom is { } asker ? view.ReportOf(asker) is { Membership.Quorate: true }
-            : view.HasQuorum && report.Groups.All(group => group.State.IsIdle());
+        var isHarmless = (view.HasQuorum && report.Groups.All(group => group.State.IsIdle()))
+            || (view.Status.SeenFrom is { } asker && view.ReportOf(asker) is { Membership.Quorate: true });
         var severity = isHarmless ? Warning : Critical;
         return (view.HasQuorum ? report.Membership.Quorate : partition.Contains(node)) ? null
             : new(ProblemCode.NodePartitioned, severity, SubjectKind.Node, node,
