@@ -8,6 +8,7 @@ bench_usage() {
 usage: ./portal bench VERB
 
   all [NAME...]    run every published comparison, or the named ones, and write the tables of docs/figures.md
+  defaults         measure a power loss in the README's pair beside keepalived, each with its default timing
   loss             count needless failovers while 10 to 30 % of the heartbeats are lost, beside keepalived
   failover [RUNS] [--intervals 1,0.1,0.01] [--fault power]
                    measure failover beside keepalived, in the same namespaces (default: 10 runs at each keepalive)
@@ -41,7 +42,7 @@ TEXT
 bench() {
   case ${1:-help} in
     help | -h | --help) bench_usage ;;
-    all | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
+    all | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
       reliability | active-active | packets | throughput | import | dashboard | portal | memory | up)
       if [[ $1 =~ ^(all|routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
@@ -177,6 +178,12 @@ bench_agent() {
   dotnet "$benchmarks" agent "$@"
 }
 
+bench_defaults() {
+  prepare_bench
+  install_packages "haproxy|the service of the pair|have haproxy"
+  dotnet "$benchmarks" defaults
+}
+
 bench_observer() {
   prepare_bench
   dotnet "$benchmarks" observer
@@ -219,6 +226,7 @@ bench_reliability() { # [MINUTES]
 # Thousands of health checks. keepalived needs ip_vs, so it is beside them only in the lab.
 bench_checks() { # [lab]
   prepare_bench
+  install_packages "nginx|answers the checks|have nginx"
   if [ "${1:-}" = lab ] || [ -n "${PORTAL_FIGURES:-}" ]; then
     bench_in_lab uml 900 dotnet "$benchmarks" checks
   else
@@ -281,6 +289,7 @@ bench_packets() {
 # Traffic through IPVS beside keepalived. Only QEMU's kernel has both ip_vs and the VIP filter.
 bench_throughput() {
   prepare_load
+  install_packages "linux-perf|profiles the kernel|have perf"
   bench_in_lab qemu 900 dotnet "$benchmarks" throughput "$load_program"
 }
 

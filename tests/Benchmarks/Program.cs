@@ -61,6 +61,9 @@ switch (args)
     case ["observer"]:
         ObserverBenchmark.Run();
         return 0;
+    case ["defaults"]:
+        DefaultsBenchmark.Run();
+        return 0;
     case ["loss"]:
         LossBenchmark.Run();
         return 0;

@@ -16,10 +16,16 @@ internal static class ChecksBenchmark
 
     public static void Run()
     {
+        // Both programs get OpenSSL's default key exchange. A host's file may choose P-384, which costs several times as much.
+        Environment.SetEnvironmentVariable("OPENSSL_CONF", "/dev/null");
         var http =
             new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = "/", Receive = "test Page", IntervalMs = 2_000 };
         Console.WriteLine(Figures.Table("checks", "Checks every 2 s | ClusterPortal | keepalived | Ratio",
-            [Compare("10,000 connect", 10_000, new HealthCheck { IntervalMs = 2_000 }), Compare("1,000 HTTP", 1_000, http)]));
+        [
+            Compare("10,000 connect", 10_000, new HealthCheck { IntervalMs = 2_000 }),
+            Compare("1,000 HTTP", 1_000, http),
+            Compare("200 HTTPS", 200, http with { Service = "https", Port = HttpsServer.Port }),
+        ]));
     }
 
     /// <summary>The address of a real server: all of 127.0.0.0/8 is this machine.</summary>
@@ -33,6 +39,7 @@ internal static class ChecksBenchmark
         using var cluster = new AgentCluster(hosts: 1);
         cluster.Run(1, $"{Environment.ProcessPath} {typeof(ChecksBenchmark).Assembly.Location} answer {Port} >/dev/null 2>&1 &");
         Wait.Until(() => cluster.Run(1, "ss -Hlt | wc -l").Trim() == $"{AnsweringServer.Ports}", () => "no servers", pauseMs: 200);
+        HttpsServer.Start(cluster);
         cluster.StartAll(Topology(count, check));
         var ours = Measure(cluster, count, () => Process.GetProcessById(cluster[1].Id));
         cluster.Kill(1);

@@ -34,7 +34,8 @@ internal sealed class KeepalivedChecks : IDisposable
         var text = new StringBuilder("checker_log_all_failures false\n");
         var checker = check.Type == CheckType.Connect
             ? "TCP_CHECK {\nconnect_timeout 5\n}"
-            : "HTTP_GET {\nurl {\npath /\nstatus_code 200\nregex \"test Page\"\n}\nconnect_timeout 5\n}";
+            : (check.Service == "https" ? $"SSL_GET {{\nconnect_port {check.Port}" : "HTTP_GET {")
+                + "\nurl {\npath /\nstatus_code 200\nregex \"test Page\"\n}\nconnect_timeout 5\n}";
         foreach (var servers in Enumerable.Range(0, count).Chunk(ChecksBenchmark.ServersPerService))
         {
             text.Append(CultureInfo.InvariantCulture, $"virtual_server 10.1.{servers[0] / ChecksBenchmark.ServersPerService >> 8}.{servers[0] / ChecksBenchmark.ServersPerService & 255} {ChecksBenchmark.Port} {{\n delay_loop 2\n lvs_sched rr\n lvs_method NAT\n protocol TCP\n");

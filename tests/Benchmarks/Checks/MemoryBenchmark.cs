@@ -10,7 +10,7 @@ namespace ClusterPortal.Benchmarks.Checks;
 /// <summary>Whether the released agent's memory stays level under 100 HTTPS checks a second.</summary>
 internal static class MemoryBenchmark
 {
-    private const int Healthy = 8443;
+    private const int Healthy = HttpsServer.Port;
     private const int Silent = 8444;
     private const int Refusing = 8445;
 
@@ -19,7 +19,7 @@ internal static class MemoryBenchmark
         using var cluster = new AgentCluster(hosts: 1);
         using var there = new NamespaceThread(cluster.Network.Host(1));
         using var silent = there.Run(NeverAccept);
-        StartServer(cluster);
+        HttpsServer.Start(cluster);
         cluster.Wrapper = _ => ["env", "CLUSTERPORTAL_SIMULATE_IPVS=1", $"SSL_CERT_FILE={cluster.PathOf("certificate.pem")}"];
         cluster.StartAll(Topology());
         var rows = new List<string>();
@@ -46,21 +46,6 @@ internal static class MemoryBenchmark
         var listener = new TcpListener(IPAddress.Any, Silent);
         listener.Start();
         return listener;
-    }
-
-    /// <summary>It logs two bytes for each answer.</summary>
-    private static void StartServer(AgentCluster cluster)
-    {
-        Authority.Issue(cluster.PathOf(""), TimeSpan.FromDays(30), trusted: false);
-        File.WriteAllText(cluster.PathOf("nginx.conf"), $$"""
-            master_process off; pid nginx.pid; events {}
-            http {
-                log_format dot .; access_log answers dot;
-                ssl_protocols TLSv1.3; ssl_certificate certificate.pem; ssl_certificate_key key.pem;
-                server { listen {{Healthy}} ssl; return 200 ok; }
-            }
-            """);
-        cluster.Run(1, $"nginx -p {cluster.PathOf("")} -e errors -c nginx.conf");
     }
 
     private static ClusterTopology Topology() => new()

@@ -62,7 +62,7 @@ internal sealed class Candidate(bool isOurs, int intervalMs, int deadtimeMs) : I
     }
 
     /// <summary>It fails, and is stopped, when a client loses a datagram, the owner removes the VIP or the standby adds it.</summary>
-    public void Endure(TimeSpan length)
+    public void Endure(TimeSpan length, PauseWatch pauses)
     {
         using var probe = new VipProbe(_cluster.Network);
         using var removal = WatchAddresses(1, "^Deleted");
@@ -78,7 +78,10 @@ internal sealed class Candidate(bool isOurs, int intervalMs, int deadtimeMs) : I
         if (FailedAfter is null)
             return;
         var cause = takeover.HasExited ? "the standby took over" : removal.HasExited ? "the owner removed the VIP" : "a datagram was lost";
-        Console.Error.WriteLine($"{Program}, {intervalMs} / {deadtimeMs} ms: {cause} after {FailedAfter.Value.TotalSeconds:0} s");
+        Console.Error.WriteLine($"{Program}, {intervalMs} / {deadtimeMs} ms: {cause} after {FailedAfter.Value.TotalSeconds:0} s; "
+            + $"the machine had just paused for {pauses.LongestMs(2 * Delivery):0} ms");
+        if (isOurs)
+            Console.Error.WriteLine(string.Join('\n', File.ReadLines(_cluster.LogOf(1)).TakeLast(8).Select(line => "    " + line)));
         Stop();
     }
 

@@ -27,11 +27,13 @@ public static class ReliabilityBenchmark
             all.ForEach(candidate => candidate.Start());
             all.ForEach(candidate => candidate.SetLoss(true));
             Thread.Sleep(TimeSpan.FromSeconds(10)); // a candidate that does not serve by then has failed
+            using var pauses = new PauseWatch();
             Task.WaitAll([.. all.Select(candidate => Begin(() =>
             {
-                candidate.Endure(length);
+                candidate.Endure(length, pauses);
                 return candidate;
             }))]);
+            Console.WriteLine($"The machine's longest pause: {pauses.LongestMs(length):0} ms");
             var ladders = all.GroupBy(one => (one.IntervalMs, one.IsOurs)).Select(ladder => Begin(() => Measure([.. ladder]))).ToList();
             Console.WriteLine(Figures.Table("reliability",
                 "Interval | Program | Deadtimes that failed | Shortest that held | Packets a second | Downtime | Downtime under loss",

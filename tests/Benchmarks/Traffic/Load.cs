@@ -8,11 +8,16 @@ internal sealed record Load(string Program, string Operation, int Rounds, int Co
 {
     public const int Port = 9000;
 
+    public string[] Arguments(Flow flow, params Site[] sites) =>
+    [
+        Operation, $"{Rounds}", $"{Count}", flow.Source, flow.Target, flow.Bound ?? flow.Target,
+        .. sites.SelectMany(site => (string[])[site.Network.Host(flow.From), site.Network.Host(flow.To)]),
+    ];
+
     /// <summary>Median nanoseconds for an operation, and the median of the rounds' ratios, which cancels CPU drift.</summary>
     public (double Ours, double Theirs, double Ratio) Compare(Site ours, Site theirs, Flow flow)
     {
-        var rounds = Tool.Run(Program, Operation, $"{Rounds}", $"{Count}", flow.Source, flow.Target, flow.Bound ?? flow.Target,
-                ours.Network.Host(flow.From), ours.Network.Host(flow.To), theirs.Network.Host(flow.From), theirs.Network.Host(flow.To))
+        var rounds = Tool.Run(Program, Arguments(flow, ours, theirs))
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => Array.ConvertAll(line.Split(' '), time => double.Parse(time, CultureInfo.InvariantCulture))).ToList();
         return (Median(round => round[0]), Median(round => round[1]), Median(round => round[0] / round[1]));

@@ -56,6 +56,8 @@ internal static class ThroughputBenchmark
         ]));
         foreach (var setting in Settings(ours).Except(Settings(theirs), StringComparer.Ordinal))
             Console.WriteLine($"Only on the agent's director: {setting}");
+        Console.WriteLine("The profile of NAT with UDP, on the agent's director against keepalived's:");
+        Console.WriteLine(string.Join('\n', Profile.Excess(echoes with { Rounds = 3_001 }, ours, theirs, nat)));
 
         string Row(string what, Load load, Flow flow)
         {
