@@ -17,6 +17,7 @@ usage: ./portal demo VERB [NODE]
   stop-portal       stop the portal and its PostgreSQL; the cluster keeps running
   start-portal      start them again
   link              print a new sign-in link
+  cli ARGUMENT...   run the clusterportal command as an admin, e.g. cli status; the first use builds it
   status            show whether each host is on, off or cut
   run NODE COMMAND  run a command on a host, e.g. run client curl -s http://192.168.2.254/lvs_testpage.html
                     or run lvs-master clusterportal-agent status
@@ -31,7 +32,7 @@ demo() {
   case $verb in
     help | -h | --help) demo_usage; return ;;
     kill | start | cut | plug | kill-agent | pause-agent | resume-agent | stop-web | start-web | stop-portal | start-portal | \
-      link | status | run)
+      link | cli | status | run)
       find_runtime_folder ;;
     *) demo_usage >&2; fail "There is no verb \"demo $verb\"." ;;
   esac
@@ -48,6 +49,7 @@ demo() {
     stop-portal) signal_up USR1 ;;
     start-portal) signal_up USR2 ;;
     link) demo_link ;;
+    cli) demo_cli "$@" ;;
     status) demo_status ;;
     run) run_on "$@" ;;
   esac
@@ -65,6 +67,17 @@ order() {
 
 # shellcheck disable=SC2053
 has_state() { [[ $(<"$runtime/hosts/$1") == $2 ]]; }
+
+# Built here, so that the first start does not wait for it.
+demo_cli() {
+  [ -e "$runtime/url" ] || fail "The demo is still starting."
+  [ -e "$programs/demo-cli/clusterportal.dll" ] || {
+    compile Client/Cli >&2
+    cp -rT "$root/Client/Cli/bin/Release/net10.0" "$programs/demo-cli"
+  }
+  exec env -u CLUSTERPORTAL_TOKEN -u CLUSTERPORTAL_FINGERPRINT -u CLUSTERPORTAL_CA_FILE CLUSTERPORTAL_URL="$(<"$runtime/url")" \
+    CLUSTERPORTAL_TOKEN_FILE="$runtime/token" dotnet "$programs/demo-cli/clusterportal.dll" "$@"
+}
 
 demo_link() {
   [ -e "$runtime/url" ] || fail "The demo is still starting. It prints a sign-in link when it is ready."

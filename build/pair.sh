@@ -138,6 +138,7 @@ demo_machines() { # verb, host, command...
   case $1 in
     status) for host in "${servers[@]}"; do printf '%-11s %s\n' "$host" "$(machines status "$pair_lab" "${guest_of[$host]}")"; done; return ;;
     link) pair_link; return ;;
+    cli) on_guest web2 "$(printf '%q ' clusterportal "${@:2}")"; return ;;
     stop-portal | start-portal) on_guest web2 "systemctl ${1%-portal} clusterportal-server"; return ;;
     run) [ $# -gt 2 ] || fail "Say on which host to run which command."; [ "$host" != client ] || { in_pair_lab "${@:3}"; return; } ;;
   esac

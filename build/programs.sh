@@ -56,7 +56,7 @@ build_programs() {
   compile build/programs.slnf
   publish Server/Server.csproj server --no-build
   # A copy, so that the next build does not replace the files of running agents.
-  rm -rf "$programs/demo-agent"
+  rm -rf "$programs/demo-agent" "$programs/demo-cli"
   cp -r "$root/Agent/Host/bin/Release/net10.0" "$programs/demo-agent"
   cp "$root/Agent/Demo/bin/Release/net10.0/ClusterPortal.Agent.Demo.dll" "$programs/demo-agent"
   say "$fingerprint" >"$stamp"

@@ -81,6 +81,7 @@ The cluster:     $demo_cluster, virtual address 192.168.2.254, logs in $data/log
 
 In another terminal: ./portal demo kill lvs-master   (then "start"; "./portal demo help" lists more)
                      ./portal demo run client curl -s http://192.168.2.254/lvs_testpage.html
+                     ./portal demo cli status        (the clusterportal command)
                      ./portal demo link              (a new sign-in link)
 Ctrl-C stops everything and keeps the data.
 TEXT
