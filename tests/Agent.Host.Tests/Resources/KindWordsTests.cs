@@ -28,6 +28,10 @@ public class KindWordsTests
         Assert.Equal(expected, SystemdUnit.Read($"ActiveState={active}\nSubState={sub}\nJob={job}\n").InTransition);
 
     [Fact]
+    public void A_failed_unit_says_how_it_failed() =>
+        Assert.Equal("failed (oom-kill)", SystemdUnit.Read("Result=oom-kill\nActiveState=failed\nSubState=failed\n").Detail.ToString());
+
+    [Fact]
     public void An_enabled_unit_is_told_of() =>
         Assert.Contains("systemctl disable",
             SystemdUnit.Read("ActiveState=active\nSubState=running\nUnitFileState=enabled\n").Detail.ToString(),

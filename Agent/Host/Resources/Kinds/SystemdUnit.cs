@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Host.Resources.Kinds;
 /// <summary>A systemd unit, by systemctl(1). It is never enabled: the cluster starts it, not the boot.</summary>
 internal static class SystemdUnit
 {
-    private const string Properties = "--property=ActiveState,SubState,UnitFileState,Job";
+    private const string Properties = "--property=ActiveState,SubState,Result,UnitFileState,Job";
 
     private static readonly string[] Types =
         [".service", ".socket", ".target", ".mount", ".automount", ".swap", ".timer", ".path", ".slice"];
@@ -42,6 +42,9 @@ internal static class SystemdUnit
     {
         var properties = output.Split('\n').Select(l => l.Split('=', 2)).Where(p => p.Length == 2).ToDictionary(p => p[0], p => p[1].Trim(), StringComparer.Ordinal);
         var (active, sub) = (properties.GetValueOrDefault("ActiveState", ""), properties.GetValueOrDefault("SubState", ""));
+        // The sub-state of a failed unit only repeats that. Its result says how: exit-code, signal, oom-kill.
+        if (active == "failed")
+            sub = properties.GetValueOrDefault("Result", sub);
         Sentence detail = properties.GetValueOrDefault("UnitFileState") == "enabled"
             ? (Sentence)$"{active} ({sub}); the unit is enabled, so each boot starts it outside the cluster's control: systemctl disable it"
             : $"{active} ({sub})";
