@@ -12,6 +12,11 @@ public sealed class ManualNavigationTests : Circuit
     [Theory]
     [InlineData("GROUP-blocked", "manual/problems#group-blocked")]
     [InlineData("email", "manual/monitoring#alerts-by-email")]
+    [InlineData("add backend", "manual/everyday#drain-remove-or-add-a-backend")]
+    [InlineData("forgot password", "manual/troubleshooting#forgot")]
+    [InlineData("uninstall", "manual/install#uninstall")]
+    [InlineData("split brain", "manual/troubleshooting#split-brain")]
+    [InlineData("VIP not moving", "manual/troubleshooting#vip-not-moving")]
     [InlineData("  rollout staged ", "manual/changes#staged-rollout")]
     [InlineData("脑裂", "manual/zh-Hans/")]
     public void Enter_opens_the_best_result(string query, string target)

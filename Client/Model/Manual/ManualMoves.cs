@@ -14,6 +14,8 @@ public static class ManualMoves
         {
             "problem-codes" => "problems",
             "warnings-that-change-the-verdict" => "node-warnings",
+            "drain-remove-or-add-a-real-server" => "drain-remove-or-add-a-backend",
+            "remove" => "uninstall",
             _ => anchor,
         };
         // Many problems share their code with an event.
