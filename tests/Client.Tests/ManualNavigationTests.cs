@@ -42,6 +42,14 @@ public sealed class ManualNavigationTests : Circuit
     }
 
     [Theory]
+    [InlineData("troubleshooting#left-over", "problems#left-over")]
+    [InlineData("troubleshooting#path-down", "problems#path-down")]
+    [InlineData("troubleshooting#warnings-that-change-the-verdict", "problems#node-warnings")]
+    [InlineData("dev/behaviour#agent-counters", "metrics#agent-counters")]
+    [InlineData("dev/behaviour", "dev/protocol")]
+    [InlineData("draft-checks", "changes")]
+    [InlineData("guides/routed#active-active-directors", "guides/active-active#active-active-directors")]
+    [InlineData("guides/drbd#set-it-up", "guides/drbd#set-it-up")]
     [InlineData("events#path-down", "events#path-down")]
     [InlineData("events#nothing", "events#nothing")]
     public void A_released_link_leads_to_where_its_text_is_now(string link, string target)

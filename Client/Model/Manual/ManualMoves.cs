@@ -16,11 +16,13 @@ public static class ManualMoves
             "warnings-that-change-the-verdict" => "node-warnings",
             "drain-remove-or-add-a-real-server" => "drain-remove-or-add-a-backend",
             "remove" => "uninstall",
+            "by-symptom" => "other-symptoms",
+            "a-vip-for-haproxy" => "an-haproxy-pair-without-a-portal",
             _ => anchor,
         };
-        // Many problems share their code with an event.
-        var holder = ManualContents.In("en").SelectMany(part => part).OrderBy(entry => entry.Address != "problems")
-            .FirstOrDefault(entry => entry.Article.Has(renamed));
+        // Many problems share their code with an event. Any other name that several pages have would lead into the wrong guide.
+        var holders = ManualContents.In("en").SelectMany(part => part).Where(entry => entry.Article.Has(renamed)).ToList();
+        var holder = holders is [var only] ? only : holders.Find(entry => entry.Address == "problems");
         return holder is not null ? $"{holder.Link}#{renamed}" : (page, address) switch
         {
             (null, "draft-checks") => ManualFiles.Root + "/changes",

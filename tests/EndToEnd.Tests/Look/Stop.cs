@@ -70,6 +70,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("search", "/manual/concepts", SearchManualAsync),
         new("manual-problem", "/manual/troubleshooting#left-over", // as a released portal linked to it
             page => Assertions.Expect(page.Locator("#left-over")).ToBeInViewportAsync()),
+        new("manual-commands", "/manual/cli"),
         new("manual-images", "/manual/dashboard"),
         new("not-found", "/clusters/nowhere/map"),
     ];
