@@ -20,7 +20,9 @@
 
 # Without its plugin dnf fails too, and the node reboots to be safe.
 - name: Ask whether an earlier upgrade needs a reboot
-  ansible.builtin.command: "{{ 'test ! -e /run/reboot-required' if ansible_facts['pkg_mgr'] == 'apt' else 'dnf needs-restarting -r' }}"
+  ansible.builtin.command:
+    cmd: "{{ 'sh -s' if ansible_facts['pkg_mgr'] == 'apt' else 'dnf needs-restarting -r' }}"
+    stdin: "{{ lookup('ansible.builtin.file', 'booted-newest.sh') if ansible_facts['pkg_mgr'] == 'apt' else omit }}"
   register: clusterportal_hint
   failed_when: false
   changed_when: false
