@@ -1,13 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>JSON documents as YAML 1.2 and back; only at the edge, everything inside is JSON.</summary>
-public static class Yaml
+public static partial class Yaml
 {
     /// <exception cref="FormatException">It is no YAML, or nothing that JSON could say; with line and column.</exception>
     public static string ToJson(string yaml) => new YamlAsJson(keepLines: false).Write(Read(yaml));
@@ -68,7 +69,8 @@ public static class Yaml
 
     private static YamlNode Node(JsonNode? node) => node switch
     {
-        JsonObject members => new YamlMappingNode(members.Select(m => KeyValuePair.Create<YamlNode, YamlNode>(new YamlScalarNode(m.Key), Node(m.Value)))),
+        JsonObject members =>
+            new YamlMappingNode(members.Select(m => KeyValuePair.Create<YamlNode, YamlNode>(Text(m.Key), Node(m.Value)))),
         JsonArray items => new YamlSequenceNode(items.Select(Node)),
         JsonValue value when value.GetValueKind() == JsonValueKind.String => Text(value.GetValue<string>()),
         null => new YamlScalarNode("null"),
@@ -76,6 +78,16 @@ public static class Yaml
     };
 
     /// <summary>Quoted where a reader would take it for something else.</summary>
-    private static YamlScalarNode Text(string text) =>
-        new(text) { Style = Scalar(text, ScalarStyle.Plain) is { } read && read.GetValueKind() == JsonValueKind.String && !double.TryParse(text, CultureInfo.InvariantCulture, out _) ? ScalarStyle.Any : ScalarStyle.DoubleQuoted };
+    private static YamlScalarNode Text(string text) => new(text)
+    {
+        Style = Scalar(text, ScalarStyle.Plain)?.GetValueKind() == JsonValueKind.String
+            && !double.TryParse(text, CultureInfo.InvariantCulture, out _) && !TypedInYaml11().IsMatch(text)
+            ? ScalarStyle.Any : ScalarStyle.DoubleQuoted,
+    };
+
+    /// <summary>PyYAML, and so Ansible, also has these booleans, numbers, dates and special keys.</summary>
+    [GeneratedRegex(@"^(y|n|yes|no|on|off|=|<<|[-+]?(\.inf|\.nan|0[xob][0-9a-f_]+|[0-9][0-9_]*(:[0-5]?[0-9])*(\.[0-9_]*)?)"
+        + @"|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([t ].*)?)\z",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, 10_000)]
+    private static partial Regex TypedInYaml11();
 }

@@ -56,6 +56,9 @@ internal sealed class YamlSpelling
 
         if (model.Type == typeof(IpResource))
             fields = SplitPrefix(fields);
+        // A YAML 1.1 tool reads the key on, and writes true.
+        if (model.Type == typeof(NotifyHook) && fields["on"] is null)
+            fields = fields with { Members = [.. fields.Members.Select(m => m.Key.Text is "true" ? (new(m.Key.At, "on"), m.Value) : m)] };
         return fields with { Members = [.. fields.Members.Select(member => (member.Key, Field(model, member.Key.Text, member.Value)))] };
     }
 

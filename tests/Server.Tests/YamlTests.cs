@@ -12,6 +12,19 @@ public sealed class YamlTests
         Assert.StartsWith("Line 7, column 5:", problem.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("on")]
+    [InlineData("No")]
+    [InlineData("12:30")]
+    [InlineData("0x1f")]
+    [InlineData("2026-01-02")]
+    public void What_yaml_1_1_would_not_read_as_text_is_quoted(string text) =>
+        Assert.Equal($"\"{text}\": \"{text}\"\n", Yaml.FromJson($"{{\"{text}\": \"{text}\"}}"));
+
+    [Fact]
+    public void A_hook_survives_a_tool_that_has_turned_on_into_true() => Assert.Equal(NotifyEvent.Start, CanonicalJson.Read(
+        Yaml.ToJsonOnSameLines("name: c\ngroups: [{name: g, notify: [{true: start, command: [x]}]}]")).Groups[0].Notify![0].On);
+
     [Fact]
     public void A_topology_comes_back_as_it_was()
     {
