@@ -40,7 +40,7 @@ internal static class ChangeCommands
         // Standard input may be anybody's file, so it is not remembered.
         var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
         var basis = isRemembered ? session.Bases.Of(file) : file.Stamp;
-        var (plan, revision) = await session.ApplyAsync(TopologyInput.Read(path, file.Text), basis);
+        var (plan, revision) = await session.ApplyAsync(TopologyInput.Read(file), basis, file: file);
         if (!session.IsDryRun && isRemembered)
             session.Bases.Applied(file, ExportStamp.Of(revision.Number, revision.Hash));
         return plan;

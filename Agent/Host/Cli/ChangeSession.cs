@@ -63,7 +63,7 @@ internal sealed class ChangeSession
 
     /// <param name="basis">The revision that the draft was made from, if that is known.</param>
     public async Task<(ShownPlan Plan, RevisionEnvelope Revision)> ApplyAsync(
-        ClusterTopology draft, ExportStamp? basis = null, OperationRequest? action = null)
+        ClusterTopology draft, ExportStamp? basis = null, OperationRequest? action = null, TopologyFile? file = null)
     {
         var printer = new Printer(Args.GetValue(Flags.Output) ?? "table");
         var result = await new MemberChange(_held, _members, printer.IsTable ? Console.Out : Console.Error)
@@ -72,7 +72,7 @@ internal sealed class ChangeSession
             Without = Args.GetValue(Without) ?? [],
             IsDryRun = IsDryRun,
             ShowsAllWarnings = Args.GetValue(Flags.AllWarnings),
-            IsFromFile = Verb is "plan" or "apply",
+            Source = file,
             MayStop = Verb == "stop",
             Action = action,
             Objections = planned => History.Objections(basis, planned),

@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Topology;
 
@@ -47,14 +48,16 @@ internal sealed class SetupCommands
         {
             var (state, node) = (Unused(parsed), parsed.GetValue(_node) ?? Environment.MachineName);
             var first = new FirstTopology(parsed.GetValue(name) ?? node, node, parsed.GetValue(peer) ?? [], Console.Out);
+            var written = parsed.GetValue(file) is { } path && !Has(vip, peer, check, name, import, answer)
+                ? new TopologyFile(path, TopologyInput.ReadText(path)) : null;
             var topology = TopologyInput.Validate(
-                Has(file) && !Has(vip, peer, check, name, import, answer) ? TopologyInput.Read(parsed.GetValue(file)!)
+                written is not null ? TopologyInput.Read(written)
                 : Has(vip) && !Has(file, import, answer) ? first.OfFlags(parsed.GetValue(vip)!, parsed.GetValue(check))
                 : Has(import) && !Has(file, vip, check) ? first.OfImport(
                     CheckConfigCommand.Files(parsed.GetValue(import)!), CheckConfigCommand.Answers(parsed.GetValue(answer) ?? []),
                     isObserving: Predecessor.Find().Exists(found => found.Program == PredecessorProcess.Keepalived))
                 : throw new AgentException("Give --vip and --peer, or --import and --peer, or only -f FILE.", ExitCodes.Usage),
-                stored: null, Console.Out);
+                written, first.Said, Console.Out);
             node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
             if (!Has(import))
                 await FirstTrial.RunAsync(topology, node, Approval.Of(parsed, time, cancel), Console.Out);

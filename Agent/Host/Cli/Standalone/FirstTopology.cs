@@ -14,6 +14,9 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
 {
     private const string PathName = "lan";
 
+    /// <value>The differences that the import has printed.</value>
+    public IReadOnlyList<string> Said { get; private set; } = [];
+
     /// <value>This host first.</value>
     private List<(string Name, IPAddress Address)> Hosts => field ??= peers.Select(Peer).ToList() is [var first, ..] others
         ? [(node, ThisHost.AddressTowards(first.Address)), .. others]
@@ -52,6 +55,7 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
         var (report, given) = (Importer.Read(request), answers.Keys.ToList());
         while (report.Questions.Any(open => !open.Answered && AnswerTo(open.Key) is { } answer && answers.TryAdd(open.Key, answer)))
             report = Importer.Read(request);
+        Said = [.. report.Differences.Select(difference => difference.Message)];
         foreach (var line in ImportText.Summary(report))
             output.WriteLine(line);
         foreach (var line in report.Lines.Where(line => line.Outcome is ImportOutcome.Error)) // the summary has the warnings

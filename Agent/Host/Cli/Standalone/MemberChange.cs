@@ -22,8 +22,8 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
 
     public bool IsDryRun { get; init; }
 
-    /// <value>The user has the draft as a file, in which positions mean something.</value>
-    public bool IsFromFile { get; init; }
+    /// <value>The file of the draft, if the user has one.</value>
+    public TopologyFile? Source { get; init; }
 
     public bool ShowsAllWarnings { get; init; }
 
@@ -42,7 +42,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
     /// <returns>The plan, and the revision in force afterwards.</returns>
     public async Task<(ShownPlan Plan, RevisionEnvelope Revision)> ApplyAsync(ClusterTopology given, CancellationToken cancel)
     {
-        var (draft, warnings) = TopologyInput.Check(given, held.Topology);
+        var (draft, warnings) = TopologyInput.Check(given, held.Topology, Source);
         var commit = new MemberCommit(held, members);
         if (commit.IsSettled && CanonicalJson.Write(draft) == CanonicalJson.Write(held.Topology))
         {
@@ -57,7 +57,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         var shown = ShownPlan.OnNode(plan) with { Objections = Objections(plan.Changes) };
         var printed = Approval.IsStrict && !IsDryRun ? shown with { Objections = [] } : shown; // the refusal lists them
         Print(PlanView.Warnings(plan, ShowsAllWarnings,
-            IsFromFile ? null : TopologyFile.Edited(CanonicalJson.Write(Secrets.Hide(draft))).Describe));
+            Source is not null ? null : TopologyFile.Edited(CanonicalJson.Write(Secrets.Hide(draft))).Describe));
         Print([.. PlanView.Lines(printed, ShowsAllWarnings), .. commit.Warnings(draft)]);
         if (IsDryRun)
             return (shown, held.Revision);

@@ -33,12 +33,12 @@ internal static class TopologyInput
     }
 
     /// <summary>YAML or JSON, with the secrets that it refers to.</summary>
-    public static ClusterTopology Read(string path, string? text = null)
+    public static ClusterTopology Read(TopologyFile file)
     {
-        text ??= ReadText(path);
+        var (path, text) = (file.Path, file.Text);
         if (string.IsNullOrWhiteSpace(text))
             throw new AgentException($"{path} is empty. Give a topology in YAML or JSON.", ExitCodes.ConfigErrors);
-        if (ResolvedTopology.WithSecrets(new(path, text)) is { HasSecrets: true } resolved)
+        if (ResolvedTopology.WithSecrets(file) is { HasSecrets: true } resolved)
             text = resolved.Problems is [] ? resolved.Json : throw Invalid(path, resolved.Problems);
         try
         {
@@ -61,34 +61,35 @@ internal static class TopologyInput
             Details = [.. parsed.Problems.Select(TopologyFile.Edited(json).Describe)],
         };
 
-    /// <summary>The draft with the stored secrets in the place of ***. Prints its new warnings.</summary>
-    /// <param name="stored">Null for a new cluster.</param>
-    public static ClusterTopology Validate(ClusterTopology draft, ClusterTopology? stored, TextWriter output)
+    /// <summary>Checks the topology of a new cluster, and prints its warnings.</summary>
+    /// <param name="said">The messages that an import has printed already.</param>
+    public static ClusterTopology Validate(ClusterTopology draft, TopologyFile? file, IReadOnlyList<string> said, TextWriter output)
     {
-        var (meant, warnings) = Check(draft, stored);
-        var known = stored is null ? [] : TopologyRules.Check(stored).Select(Line);
-        foreach (var line in warnings.Select(Line).Except(known, StringComparer.Ordinal))
-            output.WriteLine(line);
+        var (meant, warnings) = Check(draft, stored: null, file);
+        foreach (var warning in warnings.Where(warning => !said.Contains(warning.Message, StringComparer.Ordinal)))
+            output.WriteLine(Line(warning, file));
         return meant;
     }
 
+    /// <summary>The draft with the stored secrets in the place of ***.</summary>
     /// <exception cref="AgentException">It is not valid.</exception>
-    public static (ClusterTopology Meant, IReadOnlyList<ValidationProblem> Warnings) Check(ClusterTopology draft, ClusterTopology? stored)
+    public static (ClusterTopology Meant, IReadOnlyList<ValidationProblem> Warnings) Check(
+        ClusterTopology draft, ClusterTopology? stored, TopologyFile? file)
     {
         if (stored is not null && stored.Name != draft.Name)
             throw new AgentException($"The topology is named {draft.Name}, but this cluster is {stored.Name}.", ExitCodes.ConfigErrors);
         var (meant, missing) = TopologySecrets.Restore(draft, stored);
         var problems = missing.Count > 0 ? missing : TopologyRules.CheckChange(meant, stored);
         if (TopologyRules.Forbid(problems))
-            throw Invalid("The topology", problems);
+            throw Invalid("The topology", problems, file);
         const string unsent = "Only a portal sends alerts. Until one adopts this cluster, use notify hooks or metrics.";
         var hasRecipients = meant.Alerts.Mail.Count + meant.Alerts.Webhooks.Count > 0;
         return (meant, hasRecipients ? [.. problems, new("/alerts", "needs-portal", unsent, "warning")] : problems);
     }
 
-    public static string Line(ValidationProblem problem) =>
-        string.Concat($"{problem.Severity}: {problem.Pointer}: {problem.Message}".Select(c => char.IsControl(c) ? ' ' : c));
+    private static string Line(ValidationProblem problem, TopologyFile? file) => string.Concat(
+        (file?.Describe(problem) ?? $"{problem.Severity}: {problem.Pointer}: {problem.Message}").Select(c => char.IsControl(c) ? ' ' : c));
 
-    private static AgentException Invalid(string what, IEnumerable<ValidationProblem> problems) =>
-        new($"{what} is not valid, so nothing was changed.\n{string.Join('\n', problems.Select(Line))}", ExitCodes.ConfigErrors);
+    private static AgentException Invalid(string what, IEnumerable<ValidationProblem> problems, TopologyFile? file = null) => new(
+        $"{what} is not valid, so nothing was changed.\n{string.Join('\n', problems.Select(p => Line(p, file)))}", ExitCodes.ConfigErrors);
 }
