@@ -18,6 +18,9 @@ internal sealed class NodeFiles(ClusterTopology cluster, string node, IReadOnlyL
     {
         var answers = cluster.Nodes.Where(n => n.Addresses.Count > 0)
             .ToDictionary(n => "address." + n.Name, n => n.Addresses[0].Address, StringComparer.Ordinal);
+        // One node's file may not show what all of them did: that a virtual server is only a check. Its condition is named after it.
+        foreach (var condition in cluster.Groups.SelectMany(group => group.Conditions ?? []))
+            answers["servers." + condition.Name] = Formats.Keepalived.KeepalivedSelfChecks.Own;
         var request = new ImportRequest
         {
             Name = cluster.Name,

@@ -20,6 +20,10 @@ internal sealed class ImportFiles
     public IReadOnlySet<string> LdirectordConfigs =>
         _all.Where(f => f.Kind is FormatKind.Ldirectord).Select(f => FormatKinds.LastPart(f.Name)).ToHashSet(StringComparer.Ordinal);
 
+    /// <value>The names of the files that were left out with a warning.</value>
+    public List<string> Unread =>
+        [.. _all.Where(f => f.IsRefused && f.Lines[0].Warnings.Any()).Select(f => f.Name).Distinct(StringComparer.Ordinal)];
+
     public SourceFile? One(FormatKind kind) => Each(kind).FirstOrDefault();
 
     public IEnumerable<SourceFile> Each(FormatKind kind) =>
@@ -64,6 +68,8 @@ internal sealed class ImportFiles
     public void Close()
     {
         var anyRead = _all.Exists(f => f.Kind is not (FormatKind.Unknown or FormatKind.Script) && (!f.IsRefused || f.Lines[0].HasError));
+        var partlyRead = _all.Where(f => f is { IsRefused: false, Kind: not (FormatKind.Unknown or FormatKind.Script) })
+            .Select(f => f.Lines[0].File).ToHashSet(StringComparer.Ordinal);
         foreach (var file in _all.Where(f => f is { IsRefused: false, WasIncluded: false }))
         {
             if (file.IsIncluded)
@@ -75,6 +81,8 @@ internal sealed class ImportFiles
             else if (file.Kind is FormatKind.Script && anyRead)
                 file.Refuse(ImportOutcome.Ignored,
                     $"A script that declares no virtual service. If the cluster runs it, it must stay on the nodes.");
+            else if (file.Kind is FormatKind.Unknown && partlyRead.Contains(file.Name))
+                file.Refuse(ImportOutcome.Warning, $"This passage is skipped as prose or output. The configuration around it is read.");
             else if (file.Kind is FormatKind.Script or FormatKind.Unknown)
                 file.Refuse(!anyRead ? ImportOutcome.Error : file.Statements.Any() ? ImportOutcome.Warning : ImportOutcome.Ignored,
                     $"Not read: this is not a configuration of keepalived, heartbeat, ldirectord, ipvsadm, Corosync or Pacemaker.");

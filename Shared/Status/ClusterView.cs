@@ -86,6 +86,8 @@ public sealed class ClusterView
     /// <value>In the order of the topology.</value>
     public IReadOnlyList<GroupView> Groups { get; }
 
+    internal HashSet<string> Unstartable => field ??= UnstartableGroups.Of(Status.Topology);
+
     /// <value>Those of coordinated clones, from the newest report that a quorum confirms.</value>
     public IReadOnlyList<AttributeReport> Attributes =>
         Reports.Where(report => report.Attributes is not null).MaxBy(report => (report.Membership.ViewTerm, report.At))?.Attributes ?? [];

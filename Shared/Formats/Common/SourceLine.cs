@@ -87,6 +87,14 @@ internal sealed class SourceLine
             _said.Add((outcome, message));
     }
 
+    /// <summary>Takes back what was said with this outcome or a milder one, when it turns out not to hold.</summary>
+    public void Retract(ImportOutcome upTo)
+    {
+        _said.RemoveAll(said => said.Outcome <= upTo);
+        if (_said.Count == 0)
+            _outcome = null;
+    }
+
     public ImportLine Report()
     {
         // No line is dropped silently, not even by a mistake of a reader.

@@ -45,6 +45,17 @@ internal static partial class HaScripts
         return resource is null ? null : resource with { StartTimeoutMs = TimeoutMs, StopTimeoutMs = TimeoutMs };
     }
 
+    /// <summary>The imported copy of a script. Of several with its name, that whose directories agree best with its path.</summary>
+    public static SourceFile? Find(string script, IEnumerable<SourceFile> files)
+    {
+        var path = Includes.Segments(script);
+        int Shared(SourceFile file) =>
+            Enumerable.Reverse(path).Zip(Enumerable.Reverse(file.Path)).TakeWhile(p => p.First == p.Second).Count();
+        // opt/a/ctl is a copy of /opt/a/ctl, and so not of /opt/b/ctl.
+        return files.Where(file => Shared(file) is > 0 and var shared
+            && (shared == path.Length || !file.Path.Contains(path[0], StringComparer.Ordinal))).MaxBy(Shared);
+    }
+
     /// <summary>The script's arguments for an agent that heartbeat wraps; null where it has none for a parameter.</summary>
     public static IReadOnlyList<string>? Arguments(OcfResource resource)
     {
@@ -109,7 +120,8 @@ internal static partial class HaScripts
         source.Line.Translated($"{source.Script} is run as an init script, from /etc/ha.d/resource.d or /etc/init.d. Where it is a systemd unit today, change its kind to systemd.");
         var resource = new LsbResource { Name = ImportedNames.Plain(source.Script), Script = source.Script, Arguments = source.Arguments, StatusWords = true };
         // Scripts such as killnfsd do their work whatever the action, so a monitor would repeat it.
-        if (script?.Statements.Any(StatusAction().IsMatch) ?? !source.Script.StartsWith("kill", StringComparison.Ordinal))
+        if (script?.Statements.Any(StatusAction().IsMatch)
+            ?? !Path.GetFileName(source.Script).StartsWith("kill", StringComparison.Ordinal))
             return resource;
         source.Line.Translated($"{source.Script} has no status action, so it is not monitored.");
         return resource with { MonitorIntervalMs = 0 };

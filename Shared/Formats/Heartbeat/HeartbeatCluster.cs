@@ -30,7 +30,7 @@ internal static class HeartbeatCluster
         cluster.Owners = builder.Owners;
         cluster.Mail = builder.Mail;
         var unseen = string.Join(", ", cluster.Groups.SelectMany(g => g.Resources).OfType<LsbResource>()
-            .Where(r => r.MonitorIntervalMs > 0 && all.All(f => f.Path[^1] != r.Script)).Select(r => r.Script)
+            .Where(r => r.MonitorIntervalMs > 0 && HaScripts.Find(r.Script, all) is null).Select(r => r.Script)
             .Distinct(StringComparer.Ordinal).Take(20));
         if (unseen.Length == 0)
             return;

@@ -71,7 +71,7 @@ internal sealed class ImportedGroups(ImportedMembership heartbeat, IReadOnlyList
     }
 
     private SourceFile? Script(HaResource source) =>
-        files.FirstOrDefault(f => f.Path[^1] == source.Script && f.Kind is FormatKind.Script or FormatKind.LvsScript);
+        HaScripts.Find(source.Script, files.Where(f => f.Kind is FormatKind.Script or FormatKind.LvsScript));
 
     /// <summary>heartbeat let several lines name one script.</summary>
     private Resource Repeatable(Resource resource, HaResource source)

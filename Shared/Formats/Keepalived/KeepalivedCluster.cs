@@ -16,11 +16,12 @@ internal static class KeepalivedCluster
         var members = new KeepalivedMembers(context, files, routers).Build();
         var builder = new KeepalivedGroups(context, interfaces, files.Count, members.Nodes[files.Count..]);
         var groups = builder.Build(routers);
+        var services = new KeepalivedServiceMerge(context, files, new KeepalivedSelfChecks(context, files, members, groups)).Join();
         KeepalivedLostFailover.WarnOfScripts(context, files);
         foreach (var group in groups)
             KeepalivedLostFailover.WarnOfWeights(group, builder.GroupOf.First(instance => instance.Value == group.Name).Key.Line);
         var cluster = new ImportedCluster { Members = members, Mail = files.SelectMany(file => file.Globals.Mail) };
-        cluster.Services.AddRange(new KeepalivedServiceMerge(context, files).Join());
+        cluster.Services.AddRange(services);
         var (daemon, synced) = Daemon(files, interfaces, cluster);
         Direct(context, cluster.Services, groups, synced is null ? null : builder.GroupOf[synced]);
         // The first group's setting becomes the cluster's, unless it has a delay, which only a group's own can carry here.

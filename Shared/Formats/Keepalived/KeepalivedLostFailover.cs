@@ -9,16 +9,14 @@ internal static partial class KeepalivedLostFailover
 {
     public static void WarnOfScripts(ImportContext context, List<KeepalivedFile> files)
     {
-        var (stopping, looking) = (Scripts(StopsKeepalived), Scripts(KeepalivedDependence.LooksForIt));
+        var (stops, looks) = (Stoppers(context), Running(context, KeepalivedDependence.LooksForIt));
         foreach (var statement in files.SelectMany(file => file.Statements).Where(RunsProgram))
         {
-            var command = string.Join(' ', statement.Words.Skip(1).Select(word => word.Text));
-            if (StopsKeepalived(command) || stopping.Overlaps(command.Split(' ', '/', '\'', ';')))
+            if (stops(statement))
                 statement.Line.Warning(statement.Column,
                     $"This script stops or restarts keepalived, which no longer moves the VIPs. "
                     + $"To fail over, let a tracked script exit with 1, and remove its weight.");
-            else if (statement.Name == "script"
-                && (KeepalivedDependence.LooksForIt(command) || looking.Overlaps(command.Split(' ', '/', '\'', ';'))))
+            else if (statement.Name == "script" && looks(statement))
                 WarnOfDependence(statement);
         }
 
@@ -27,10 +25,9 @@ internal static partial class KeepalivedLostFailover
             if (tracked.Value.Split('/')[^1] == "keepalived")
                 WarnOfDependence(tracked);
         }
-
-        HashSet<string> Scripts(Func<string, bool> with) => context.Each(FormatKind.Script).Concat(context.Each(FormatKind.Unknown))
-            .Where(script => script.Statements.Any(with)).Select(script => script.Path[^1]).ToHashSet(StringComparer.Ordinal);
     }
+
+    public static Func<Statement, bool> Stoppers(ImportContext context) => Running(context, StopsKeepalived);
 
     public static void WarnOfWeights(Topology.Group group, SourceLine line)
     {
@@ -47,6 +44,15 @@ internal static partial class KeepalivedLostFailover
         if (ranges.Skip(1).All(other => other.Most <= ranges[0].Least))
             line.Warning(1, $"The weights of {group.Name} are too small to put another node first, so these checks never move it. "
                 + $"To fail over, let the check exit with 1, and remove its weight.");
+    }
+
+    /// <summary>Tells whether a statement runs such a command, itself or in a script that is among the files.</summary>
+    private static Func<Statement, bool> Running(ImportContext context, Func<string, bool> matches)
+    {
+        var scripts = context.Each(FormatKind.Script).Concat(context.Each(FormatKind.Unknown))
+            .Where(script => script.Statements.Any(matches)).Select(script => script.Path[^1]).ToHashSet(StringComparer.Ordinal);
+        return statement => string.Join(' ', statement.Words.Skip(1).Select(word => word.Text)) is var command
+            && (matches(command) || scripts.Overlaps(command.Split(' ', '/', '\'', ';')));
     }
 
     private static void WarnOfDependence(Statement statement) => statement.Line.Warning(statement.Column,

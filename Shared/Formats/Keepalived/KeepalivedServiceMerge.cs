@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
 /// <summary>Joins the nodes' virtual servers. All directors share one table, so every difference between the files is reported.</summary>
-internal sealed class KeepalivedServiceMerge(ImportContext context, List<KeepalivedFile> files)
+internal sealed class KeepalivedServiceMerge(ImportContext context, List<KeepalivedFile> files, KeepalivedSelfChecks selfChecks)
 {
     private const string All = "all";
 
@@ -18,7 +18,14 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
         {
             var nodes = same.GroupBy(one => one.File).Select(own => (own.Key.Node, Service: Once([.. own.Select(one => one.Service)])))
                 .ToList();
-            var kept = Servers(nodes);
+            var answer = Choose(nodes);
+            if (answer is KeepalivedSelfChecks.Own && selfChecks.IsPossible(nodes))
+            {
+                selfChecks.Replace(nodes);
+                continue;
+            }
+
+            var kept = Servers(nodes, answer);
             if (nodes.Count < files.Count)
                 kept.Line.Warning(1, $"Not all files have this line. It now applies on every node.");
             foreach (var (_, other) in nodes.Where(node => node.Service != kept))
@@ -70,16 +77,44 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
     /// <summary>
     /// Where each node has real servers of its own, neither one list nor their union behaves as before: the user chooses.
     /// </summary>
-    private ImportedService Servers(List<(string Node, ImportedService Service)> nodes)
+    private string? Choose(List<(string Node, ImportedService Service)> nodes)
     {
         var first = nodes[0].Service;
-        var differing = nodes.Select(node => node.Service)
-            .Where(other => other.Servers.Count != first.Servers.Count || !other.Servers.Keys.All(first.Servers.ContainsKey)).ToList();
-        if (differing.Count == 0)
-            return first;
-        var key = "servers." + ImportedNames.Plain(first.Shown);
-        var answer = context.Ask(key, ImportQuestionKind.Choice, $"Which node's real servers should {first.Shown} have?", required: true,
-            choices: [.. nodes.Select(node => node.Node), All]);
+        var (key, differs, mayBeOwn) = (KeyOf(first), Differing(nodes).Count > 0, selfChecks.IsPossible(nodes));
+        var assumed = mayBeOwn && selfChecks.IsCertain(nodes) ? KeepalivedSelfChecks.Own : null;
+        if (!mayBeOwn && nodes.TrueForAll(selfChecks.ListsOnlyItself))
+        {
+            first.Line.Warning(1, $"Each node lists only itself, but all directors share one table. "
+                + $"Let the server listen on the VIP, and replace this virtual service with a condition.");
+        }
+
+        if (!differs && assumed is null && !(mayBeOwn && (selfChecks.Hooks(nodes[0]).Any() || context.Request.Answers.ContainsKey(key))))
+            return null;
+        string[] own = mayBeOwn ? [KeepalivedSelfChecks.Own] : [];
+        var answer = context.Ask(key, ImportQuestionKind.Choice, $"Which node's real servers should {first.Shown} have?",
+            required: differs && assumed is null, assumed, [.. nodes.Select(node => node.Node), All, .. own]) ?? assumed;
+        if (mayBeOwn && answer is not KeepalivedSelfChecks.Own)
+        {
+            first.Line.Warning(1, $"If each node lists only itself, a shared table sends clients to a dead or second server. "
+                + $"Then answer {key} with own, which gives a condition and no virtual service.");
+        }
+
+        return answer;
+    }
+
+    private static string KeyOf(ImportedService service) => "servers." + ImportedNames.Plain(service.Shown);
+
+    private static List<ImportedService> Differing(List<(string Node, ImportedService Service)> nodes)
+    {
+        var first = nodes[0].Service.Servers;
+        return [.. nodes.Select(node => node.Service)
+            .Where(s => s.Servers.Count != first.Count || !s.Servers.Keys.All(first.ContainsKey))];
+    }
+
+    private static ImportedService Servers(List<(string Node, ImportedService Service)> nodes, string? answer)
+    {
+        var (first, differing) = (nodes[0].Service, Differing(nodes));
+        var key = KeyOf(first);
         foreach (var other in differing)
         {
             var (here, there) = (Odd(other, first), Odd(first, other));

@@ -14,13 +14,24 @@ internal static class CibAccount
         ("cib configuration crm_config nodes resources constraints rsc_defaults op_defaults cluster_property_set instance_attributes "
         + "meta_attributes operations fencing-topology tags alerts").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
+    /// <summary>Options that the topology has no field for. They are read only to warn of the values that matter.</summary>
+    private static readonly FrozenSet<string> OnlyChecked =
+        ("start-failure-is-fatal startup-fencing placement-strategy have-watchdog priority multiple-active requires ordered interleave "
+        + "start-delay clone-node-max globally-unique").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+
+    public static Sentence Needless(string name) => $"The cluster needs no setting for this value of {name}.";
+
     public static void Close(CibElement root)
     {
         var dismissed = new List<CibElement>();
         var kept = new List<CibElement>();
         Sort(root, kept, dismissed);
-        foreach (var element in kept.Where(e => e.Tag is "nvpair" or "op" && !e.Place.Line.Said))
+        var settings = kept.Where(e => e.Tag is "nvpair" or "op")
+            .ToLookup(e => e.Parent?.Tag is not "instance_attributes" && OnlyChecked.Contains(e.Name));
+        foreach (var element in settings[false].Where(e => !e.Place.Line.Said))
             element.Place.Applied($"The setting {element.Name} is imported.");
+        foreach (var element in settings[true].Where(e => !e.Place.Line.Said))
+            element.Place.Line.Ignored(Needless(element.Name));
         foreach (var element in dismissed)
         {
             // An ignored setting must not make the resource on the same line look ignored.

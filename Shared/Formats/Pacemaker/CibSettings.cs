@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Formats.Pacemaker;
 
-/// <summary>Name-value pairs, of which the first of a name counts. Reading a name marks its pairs as imported.</summary>
+/// <summary>Name-value pairs, of which the first of a name counts. Reading a name marks that pair as imported.</summary>
 internal sealed class CibSettings(IReadOnlyList<(string Name, CibElement Pair)> pairs)
 {
     private readonly IReadOnlyList<(string Name, CibElement Pair)> _pairs = pairs;
@@ -15,7 +15,13 @@ internal sealed class CibSettings(IReadOnlyList<(string Name, CibElement Pair)> 
     public string? Peek(string name) => _byName[name].FirstOrDefault()?.Value;
 
     /// <summary>The pair of the first of these names that has one.</summary>
-    public CibElement? Pair(params string[] names) => names.SelectMany(n => _byName[n]).Select(p => p.Take()).ToList().FirstOrDefault();
+    public CibElement? Pair(params string[] names)
+    {
+        var found = names.SelectMany(name => _byName[name]).ToList();
+        foreach (var other in found.Skip(1))
+            other.IgnoreUnlessTaken($"Another value overrides this {other.Name}.");
+        return found.FirstOrDefault()?.Take();
+    }
 
     public CibSettings Then(CibSettings fallback) => new([.. _pairs, .. fallback._pairs]);
 
@@ -37,7 +43,7 @@ internal sealed class CibSettings(IReadOnlyList<(string Name, CibElement Pair)> 
     public void Accept(string name, params string[] values)
     {
         foreach (var pair in _byName[name].Where(p => values.Any(value => CibValues.Means(p.Value, value))))
-            pair.Take();
+            pair.IgnoreUnlessTaken(CibAccount.Needless(name));
     }
 
     private static T? Checked<T>(CibElement pair, T? value) where T : struct

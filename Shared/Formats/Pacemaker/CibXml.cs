@@ -82,6 +82,8 @@ internal static partial class CibXml
                 if (!empty)
                     open.Push(element);
             }
+            else if (reader is { NodeType: XmlNodeType.Element, Name: "nvpair" } && reader["name"] is { } transient)
+                parent!.Set(transient, ""); // all that is kept of the status: the names of the attributes that agents have set
             else if (reader.NodeType is XmlNodeType.EndElement && reader.Depth == open.Count - 1)
             {
                 var first = inStatus ? parent!.Place.Line.Number : Here().Line.Number;

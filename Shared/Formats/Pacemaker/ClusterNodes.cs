@@ -7,17 +7,43 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Formats.Pacemaker;
 
 /// <summary>The nodes of the CIB, joined with those of corosync.conf, and their attributes.</summary>
-internal sealed class ClusterNodes(ImportContext context, ImportedMembership members)
+internal sealed class ClusterNodes(ImportContext context, ImportedMembership members, AgentState state)
 {
     private readonly Dictionary<string, Dictionary<string, string>> _attributes = new(StringComparer.Ordinal);
     private readonly HashSet<string> _known = new(StringComparer.Ordinal) { "#uname", "#id", "#kind", "#cluster-name", "#site-name" };
+    private readonly HashSet<string> _used = new(StringComparer.Ordinal);
+    private readonly List<(string Name, CibSettings Of)> _labels = [];
     private readonly Dictionary<string, SortedDictionary<int, string>> _rings = new(StringComparer.Ordinal);
 
     public List<string> Names { get; } = [];
 
     public IReadOnlyDictionary<int, string> RingsOf(string node) => _rings.GetValueOrDefault(node) ?? [];
 
-    public RuleSubject Subject(string node) => new() { Attributes = _attributes[node], IsKnown = _known.Contains };
+    public RuleSubject Subject(string node) => new() { Attributes = _attributes[node], IsKnown = UseLabel };
+
+    /// <summary>Whether the attribute is constant. If so, its value now has an effect on the topology.</summary>
+    public bool UseLabel(string name)
+    {
+        _used.Add(name is "#site-name" ? "site-name" : name);
+        return _known.Contains(name);
+    }
+
+    /// <summary>After all rules. A topology has no attributes, so a label counts only through the rules that have read it.</summary>
+    public void AccountForLabels()
+    {
+        foreach (var (name, settings) in _labels)
+        {
+            if (_used.Contains(name) && state.IsPossible)
+                settings.Pair(name)!.Warn($"Rules take {name} as constant. If an agent or a script changes it, use a condition instead.");
+            else if (_used.Contains(name))
+                settings.Pair(name)!.Translated($"Rules read {name} once, at import.");
+            else if (state.MayRead(name))
+                settings.Pair(name)!.Warn(
+                    $"{name} is not imported. If an agent needs it, copy it with \"clusterportal-agent attribute\".");
+            else
+                settings.Ignore(name, $"No rule reads the attribute {name}.");
+        }
+    }
 
     public string? Attribute(string node, string name) => _attributes[node].GetValueOrDefault(name);
 
@@ -91,8 +117,16 @@ internal sealed class ClusterNodes(ImportContext context, ImportedMembership mem
         var settings = cib.Settings(element, "instance_attributes", Subject(name));
         foreach (var attribute in settings.Names)
         {
-            _attributes[name][attribute] = settings[attribute]!;
-            _known.Add(attribute);
+            _attributes[name][attribute] = settings.Peek(attribute)!;
+            if (attribute is "standby" or "maintenance")
+                continue;
+            if (state.Contains(attribute))
+                settings.Pair(attribute)!.Warn(AgentState.Lost(attribute));
+            else
+            {
+                _known.Add(attribute);
+                _labels.Add((attribute, settings));
+            }
         }
 
         if (element["id"] is { } id)

@@ -117,7 +117,7 @@ internal sealed class ClusterOptions
         {
             // mysql, pgsql, redis and SAPHana keep their state in property sets of their own.
             foreach (var pair in set.All("nvpair").Where(p => p.Name.Contains('_', StringComparison.Ordinal) && !p.Taken))
-                pair.Ignore($"The state of the running cluster is not part of its configuration.");
+                pair.Drop(AgentState.Lost(pair.Name));
         }
     }
 }

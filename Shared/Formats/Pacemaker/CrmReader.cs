@@ -100,7 +100,10 @@ internal sealed class CrmReader(CibElement root, ImportContext context)
         else if (statement.Unclosed is { } quote)
             statement.Fail($"This quote is never closed.", quote);
         else if (statement.Unresolved is { } variable)
+        {
             statement.Fail($"Only the shell knows this value. Import the output of \"crm configure show\" instead.", variable);
+            context.Postponed.Add(variable.Line);
+        }
         else
         {
             while (isCrm && statement.Current.Text.StartsWith('-'))

@@ -13,8 +13,9 @@ internal sealed class Dependencies(Cib cib, List<Unit> units, IReadOnlyList<stri
     {
         Add(wanted, link => link.Kind is ConstraintKind.With);
         units.ForEach(Gather);
+        Add(wanted, link => link is { Kind: ConstraintKind.Apart, Other.IsClone: true });
         Add(wanted, link => link is { Kind: ConstraintKind.After, Optional: false });
-        Add(wanted, link => link.Kind is ConstraintKind.Apart);
+        Add(wanted, link => link is { Kind: ConstraintKind.Apart, Other.IsClone: false });
         Add(wanted, link => link.Optional);
         var done = new HashSet<Unit>();
         var followers = units.SelectMany(u => u.Others(ConstraintKind.With).Select(other => (other, u))).ToLookup(p => p.other, p => p.u);
@@ -33,9 +34,33 @@ internal sealed class Dependencies(Cib cib, List<Unit> units, IReadOnlyList<stri
             else if (link.Other.Reaches(dependent, l => l.Kind == link.Kind || (link.Optional && !IsDirect(link.Other, dependent))))
                 link.Contradict();
             else
-                Keep(dependent, link);
+                Keep(dependent, Satisfiable(dependent, link));
         }
     }
+
+    /// <summary>Here a mandatory order needs the copy on the same node. Where there can be none, the dependent never starts.</summary>
+    private Link Satisfiable(Unit dependent, Link link)
+    {
+        if (link is not { Kind: ConstraintKind.After, Optional: false, Other: { IsClone: true, Disabled: false } other }
+            || NeedsLocalCopy(dependent, link) || NodesOf(dependent) is not [_, ..] own || NodesOf(other) is not [_, ..] others
+            || own.Intersect(others, StringComparer.Ordinal).Any())
+            return link;
+        link.Source.Warn($"{dependent.Name} shares no node with {other.Name}, so the order becomes optional: it also runs without it.");
+        return link with { Optional = true };
+    }
+
+    /// <summary>The nodes that allow the unit and all that it needs beside it.</summary>
+    private List<string> NodesOf(Unit unit)
+    {
+        var needed = unit.Reached(
+            l => l.Kind is ConstraintKind.With || l is { Kind: ConstraintKind.After, Optional: false, Other.IsClone: true });
+        return [.. nodes.Where(node => needed.All(one => one.Allows(node)))];
+    }
+
+    /// <summary>Pacemaker pairs the copies of each node, unless the order asks only for some number of them.</summary>
+    private static bool NeedsLocalCopy(Unit unit, Link order) => unit.IsClone && IsInterleaved(unit)
+        && order.Source.Children.Prepend(order.Source).All(part => CibValues.Boolean(part.Peek("require-all")) is not false)
+        && CibValues.Number(order.Other.Members[0].Meta.Peek("clone-min")) is not > 0;
 
     private static bool IsDirect(Unit follower, Unit of) => follower.Others(ConstraintKind.With).Contains(of);
 
@@ -69,7 +94,7 @@ internal sealed class Dependencies(Cib cib, List<Unit> units, IReadOnlyList<stri
             link.Source.Warn($"Each node starts its clones by itself, so {unit.Name} may start before {other.Name}.");
         else if (unit.IsClone && IsInterleaved(unit) && other.Resources[0] is PrimaryResource)
             link.Source.Warn($"{unit.Name} runs on every allowed node, not only on that of {other.Name}. Add a colocation if it must.");
-        else if (other.IsClone && !link.Optional && !(unit.IsClone && IsInterleaved(unit)))
+        else if (other.IsClone && !link.Optional && !NeedsLocalCopy(unit, link))
             link.Source.Warn($"{unit.Name} runs only on nodes where {other.Name} runs. For Pacemaker, a copy on any node was enough.");
         else if (!other.IsClone && !link.Optional && !unit.IsClone && unit.Stickiness > 0 && IsRanked(unit))
             link.Source.Warn($"When {other.Name} moves, {unit.Name} stops and restarts on its best node, whatever its stickiness.");

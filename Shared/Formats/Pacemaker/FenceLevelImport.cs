@@ -45,7 +45,7 @@ internal static class FenceLevelImport
         if (level["target-pattern"] is { } pattern)
             return CibPatterns.Select(cib, level, pattern, nodes.Names);
         if (level["target-attribute"] is { } attribute)
-            return nodes.Names.FindAll(node => nodes.Attribute(node, attribute) == level["target-value"]);
+            return nodes.Names.FindAll(node => nodes.Attribute(node, attribute) == level["target-value"] && nodes.UseLabel(attribute));
         return nodes.Find(level["target"]) is { } target ? [target] : [];
     }
 }

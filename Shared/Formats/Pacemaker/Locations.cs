@@ -88,6 +88,7 @@ internal sealed class Locations(Cib cib, ResourceTree tree, ClusterNodes nodes, 
         if (healthy.Exists(result => !result.Known))
         {
             written.Warn($"This rule depends on the date, or on an attribute that is set at run time. It is not applied to {id}.");
+            SuggestConstraints(written, rule, members[0], id);
             return;
         }
 
@@ -109,6 +110,22 @@ internal sealed class Locations(Cib cib, ResourceTree tree, ClusterNodes nodes, 
             else if (!none.SequenceEqual(all))
                 written.Warn($"This rule depends on the date, or on an attribute that is set at run time. It is not applied to {id}.");
         }
+    }
+
+    /// <summary>Such rules usually keep a VIP on a copy of a database. Without them it may run where there is none.</summary>
+    private void SuggestConstraints(CibElement written, CibElement rule, Primitive steered, string id)
+    {
+        var read = rule.Descendants().Select(e => e.Peek("attribute")).Append(rule.Peek("score-attribute")).OfType<string>().ToList();
+        if (steered.Clone is not null || !cib.Spend(rule, tree.Primitives.Count * read.Count))
+            return;
+        var source = tree.Primitives.Find(copy => copy.PrimaryRole is not null && read.Exists(name =>
+            name.Contains(copy.Id, StringComparison.Ordinal) || name.Contains(copy.Agent.Type, StringComparison.Ordinal)
+            || name == (copy.Parameters.Peek("reader_attribute") ?? "readable")));
+        if (source is null)
+            return;
+        var clone = Common.ImportedNames.Plain(source.Element.Parent is { Tag: "group" } group ? group.Id : source.Id);
+        written.Warn($"{id} may now run where {clone} does not. To keep it on a secondary, give it the constraints with {clone} "
+            + $"and apart from {clone}-primary.");
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ internal static class PacemakerCluster
         var corosync = CorosyncFile.Read(context.Each(FormatKind.Corosync));
         var cib = Cib.Read(context, corosync);
         var options = new ClusterOptions(cib);
-        var nodes = new ClusterNodes(context, members);
+        var nodes = new ClusterNodes(context, members, new AgentState(cib));
         nodes.Read(cib, options, corosync, cluster.Notes);
         var tree = new ResourceTree(cib, nodes);
         var resources = new ResourceImport(context, cib, options, tree, new Coordination(context, options, members));
@@ -35,6 +35,14 @@ internal static class PacemakerCluster
             new ClusterPaths(context, members, nodes).Add(corosync, vips, cluster.Notes);
         }
 
+        if (cluster.NeedsMajority)
+        {
+            var note = ImportNote.Of("database-downtime",
+                $"A replicated database cannot be taken over while it runs. Plan downtime to stop it and to copy its attributes.");
+            cluster.Notes.Add(note with { Differs = true });
+        }
+
+        nodes.AccountForLabels();
         CibAccount.Close(cib.Root);
         cluster.Owners = nodes.Names;
         cluster.Adjust = topology => topology with

@@ -166,7 +166,7 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
         meta.Accept("promoted-node-max", "1");
         meta.Accept("master-node-max", "1");
         // It counts only for a constraint between two clones, where Dependencies reads it.
-        meta.Accept("interleave", "true", "false");
+        meta.Flag("interleave");
         meta.Accept("critical", "true");
         meta.Accept("restart-type", "ignore");
         meta.Accept("collocated", "true");
@@ -193,8 +193,9 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
         if (meta.Flag("ordered") == (primitive.Element.Parent?.Tag is not "group")
             && primitive.Element.Parent?.Tag is "group" or "clone" or "master")
             meta.Pair("ordered")!.Warn($"The members of a group always start in order, and the copies of a clone at the same time.");
-        if (meta.Flag("notify") is true && primitive.Clone is not null && primitive.Resource is OcfResource { Coordinated: not true }
-            && primitive.Agent.Type is not "drbd")
+        meta.Accept("notify", "true", "false");
+        if (primitive is { Clone: not null, Resource: OcfResource { Coordinated: not true }, Agent.Type: not "drbd" }
+            && CibValues.Boolean(meta.Peek("notify")) is true)
             meta.Pair("notify")!.Warn($"The copies of {primitive.Id} are not notified of what happens on other nodes.");
     }
 }

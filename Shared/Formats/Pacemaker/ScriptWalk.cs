@@ -54,6 +54,8 @@ internal sealed class ScriptWalk(ImportContext context, string listing)
     {
         foreach (var name in missing)
             Ask(context, name);
+        if (missing.Count > 0)
+            context.Postponed.Add(place.Line);
         place.Error(missing.Count == 0 ? otherwise
             : $"The script does not determine the value of {string.Join(", ", missing)}. Give it as an answer.");
     }

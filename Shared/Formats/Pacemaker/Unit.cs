@@ -39,7 +39,10 @@ internal sealed class Unit(string name, CibElement element, List<Primitive> memb
     public IEnumerable<Unit> Others(ConstraintKind kind) => Links.Where(l => l.Kind == kind).Select(l => l.Other);
 
     /// <summary>Whether a chain of such links leads to the target.</summary>
-    public bool Reaches(Unit target, Func<Link, bool> along)
+    public bool Reaches(Unit target, Func<Link, bool> along) => Reached(along).Contains(target);
+
+    /// <summary>Itself, and all that chains of such links lead to.</summary>
+    public HashSet<Unit> Reached(Func<Link, bool> along)
     {
         var seen = new HashSet<Unit> { this };
         var open = new Stack<Unit>(seen);
@@ -49,6 +52,6 @@ internal sealed class Unit(string name, CibElement element, List<Primitive> memb
                 open.Push(link.Other);
         }
 
-        return seen.Contains(target);
+        return seen;
     }
 }

@@ -138,7 +138,10 @@ internal static class OutageRules
     {
         if (plan?.WaitingFor == WaitReasons.Quorum)
             return (view.HasQuorum ? ProblemRemedies.RestoreQuorum : QuorumRules.NoQuorum(view).Remedy, null);
-        var remedy = plan?.Remedies.OrderBy(r => r.Action != OperationKind.ConfirmFenced).FirstOrDefault() ?? OfClone(group);
+        var remedy = plan?.Remedies.OrderBy(r => r.Action != OperationKind.ConfirmFenced).FirstOrDefault() ?? OfClone(group)
+            ?? DisabledDependency(view, group);
+        if (remedy?.Action is not "allow-node" && view.Unstartable.Contains(group.Name))
+            return (ProblemRemedies.ChangePlacement, null);
         if (remedy is null)
             return (plan?.WaitingFor == WaitReasons.NoCandidate ? ProblemRemedies.ChangePlacement : ProblemRemedies.Wait, null);
         var node = remedy.Node ?? "";
@@ -151,6 +154,10 @@ internal static class OutageRules
         };
         return (PlacementRemedies.For(remedy, group.Name), action);
     }
+
+    private static RemedyReport? DisabledDependency(ClusterView view, GroupView group) => group.Declared.Constraints
+        .Where(c => c.Kind != Topology.ConstraintKind.Apart && c.Optional != true && view.Group(c.Group) is { Enabled.Disabled: true })
+        .Select(c => new RemedyReport("start-group", Node: null, c.Group)).FirstOrDefault();
 
     /// <summary>A clone takes no orders, so the coordinator names no remedy for it.</summary>
     private static RemedyReport? OfClone(GroupView group) =>

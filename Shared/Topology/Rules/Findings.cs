@@ -10,6 +10,8 @@ internal sealed class Findings(ClusterTopology topology)
 
     public TopologyIndex Index { get; } = new(topology);
 
+    public bool HasErrors => _errors > 0;
+
     /// <value>Whether the cluster already has a value that earlier releases accepted, and that is refused when it is new.</value>
     public Func<string, bool> IsStored { get; set; } = _ => true;
 

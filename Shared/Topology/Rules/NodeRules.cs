@@ -12,6 +12,9 @@ internal static class NodeRules
         foreach (var (i, node) in topology.Nodes.Index())
         {
             var at = JsonPointer.Append("/nodes", i);
+            if (node.Name is "portal")
+                findings.Warning(at + "/name", "name-reserved",
+                    $"A portal cannot enrol a node named portal. Give this node another name.");
             findings.Range(at + "/votes", node.Votes, 0, 100);
             findings.Range(at + "/priority", node.Priority, 0, 1_000_000);
             Addresses(topology, node, at + "/addresses", findings);

@@ -28,6 +28,9 @@ internal static class PromotionRules
         if (primary.OnEveryMember ? !allowsSeveral : !primary.Exclusive)
             findings.Error(at, "primary-not-exclusive",
                 $"Only one node can be primary: {primary.Name} must be exclusive and not a clone.");
+        if (primary.MonitorIntervalMs == 0)
+            findings.Warning(at + "/monitorIntervalMs", "primary-unmonitored",
+                $"{primary.Name} is not monitored, so nothing fails over when the primary crashes. Set its monitorIntervalMs.");
         if (clone is null)
             findings.Error(at + "/of", "unknown-promotable", $"There is no promotable ocf resource named {primary.Of}.");
         else if (clone != group && !with.Contains(clone.Name))

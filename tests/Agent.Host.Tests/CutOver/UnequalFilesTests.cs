@@ -56,7 +56,7 @@ public sealed class UnequalFilesTests(ITestOutputHelper output) : IDisposable
     {
         var said = Start(Tracking("/usr/bin/pgrep keepalived", "fall 5", 110), Tracking("/usr/bin/pgrep keepalived", "fall 5", 90));
         Assert.DoesNotContain("Prepare", _pair.Agent(1, "take-over", exitCode: 1));
-        Assert.Matches(":2:[0-9]+: This check looks for keepalived", said);
+        Assert.EndsWith(":2)", Assert.Single(said.Split('\n'), line => line.Contains("This check looks for keepalived")));
 
         File.WriteAllText(_pair.PathOf("edit.yaml"), _pair.Agent(1, "export").Replace("/usr/bin/pgrep", "/bin/true"));
         _pair.Agent(1, $"apply -f {_pair.PathOf("edit.yaml")}");
@@ -96,6 +96,20 @@ public sealed class UnequalFilesTests(ITestOutputHelper output) : IDisposable
         _pair.StopServer(1);
         _pair.WaitUntilServedBy("b");
         Assert.Contains("check-2 passing", _pair.Order(2, "status"));
+    }
+
+    [RootFact]
+    [Trait("Suite", "soak")]
+    public void A_pair_whose_nodes_list_only_themselves_fails_over_with_its_server()
+    {
+        static string Own(int host) => Instance(120 - host, UnequalPair.Vips)
+            + "virtual_server 10.88.0.50 80 {\nprotocol TCP\nlb_kind DR\n"
+            + $"real_server 10.88.0.{host} 80 {{\nnotify_down /bin/true\nTCP_CHECK {{\n}}\n}}\n}}\n";
+        Assert.Contains("becomes a condition", Start(Own(1), Own(2)));
+        _pair.Agent(1, "take-over --allow none");
+        _pair.WaitUntilServedBy("a");
+        _pair.StopServer(1);
+        _pair.WaitUntilServedBy("b");
     }
 
     public void Dispose() => _pair.Dispose();

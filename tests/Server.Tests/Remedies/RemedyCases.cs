@@ -20,6 +20,7 @@ internal static class RemedyCases
     private const string Trio = $"3 nodes | group web of {Vip}";
     private const string Web = $"{Trio} | start";
     private const string Single = $"{Trio} | web runs only on host1 | start";
+    private const string Clones = $"{Web} | revise: group apis of clone api; group workers of clone worker; workers runs after apis";
     private const string Pair = $"2 nodes | quorum as two nodes | two halves may run | group web of {Vip} | start";
     private const string Balanced = $"{Trio}, table lvs | start | http has the server 10.0.0.1 | after 1 s";
     private const string Dismissal = "clusterportal delete agent host2 | after 1 s | power off host2 | after 5 s | power on host2";
@@ -101,6 +102,9 @@ internal static class RemedyCases
         new(GroupDown, "stopped by failure", $"{Service} | revise: when app fails: stop | after 1 s | app fails on host1", Run),
         new(GroupDown, "dependency", $"{Web} | revise: group db of 192.0.2.2; db is disabled; web runs after db",
             "Get the group (.+?) running => revise: $1 is enabled"),
+        new(GroupDown, "no common node", $"{Clones}; apis runs only on host1; workers runs only on host3",
+            "Change its preferences => revise: workers runs only on host1"),
+        new(GroupDown, "clone's dependency", $"{Clones}; apis is disabled", "Get the group (.+?) running => revise: $1 is enabled"),
         new(GroupBlocked, "confirmed", $"{Service} | power off host1", Run),
         new(GroupBlocked, "back", $"{Service} | power off host1", "Bring (host.) back => power on $1"),
         new(GroupBlocked, "removed", $"{Service} | power off host1 | after 5 s | revise: remove host1", Run),

@@ -37,6 +37,7 @@ internal sealed class PcsCommands(PcsCib cib, PcsCluster cluster)
 
     public void Close()
     {
+        _resources.Close();
         foreach (var place in _unpushed.Values)
             place.Warn($"No cib-push follows this change to a copy of the CIB. It is imported as if the copy had been pushed.");
     }

@@ -43,11 +43,9 @@ internal sealed class PcsResources(PcsCib cib)
                 cib.Refuse();
                 break;
         }
-
-        // Only now is it known that the agent can promote.
-        if (words is ["master" or "promotable", ..] && cib.Root.Children is [.., { Children: [{ Tag: "primitive" } promoted, ..] }])
-            _operations.AddDefaults(promoted, onlyMonitor: false);
     }
+
+    public void Close() => _operations.Close();
 
     private void Each(string[] ids, Action<CibElement> change) => ids.Select(cib.Need).OfType<CibElement>().ToList().ForEach(change);
 
