@@ -77,17 +77,11 @@ public sealed partial class SentenceTests : Circuit
     private static IEnumerable<(string Kind, string[] Particulars)> Catalogue([CallerFilePath] string here = "")
     {
         var source = File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../Shared/Contracts/EventKind.cs"));
-        var found = Entry().Matches(source).ToDictionary(m => m.Groups["kind"].Value, m => m.Groups["comment"].Value, StringComparer.Ordinal);
-        foreach (var kind in typeof(EventKind).GetFields(BindingFlags.Public | BindingFlags.Static).Select(f => (string)f.GetRawConstantValue()!))
-        {
-            var list = found.TryGetValue(kind, out var comment) ? List().Match(comment).Groups["list"].Value : "";
-            yield return (kind, [.. list.Split(',', ';').Select(p => p.Split(':')[0].Trim()).Where(p => p.Length > 0)]);
-        }
+        var found = Entry().Matches(source).ToLookup(m => m.Groups["kind"].Value, m => m.Groups["fields"].Value, StringComparer.Ordinal);
+        return typeof(EventKind).GetFields(BindingFlags.Public | BindingFlags.Static).Select(f => (string)f.GetRawConstantValue()!)
+            .Select(kind => (kind, found[kind].SelectMany(fields => fields.Split(", ")).ToArray()));
     }
 
-    [GeneratedRegex(@"<summary>(?<comment>[^<]*)</summary>\s*public const string \w+ = ""(?<kind>[^""]+)""", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"fields=""(?<fields>[^""]*)""/>\s*public const string \w+ = ""(?<kind>[^""]+)""", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex Entry();
-
-    [GeneratedRegex(@"\((?<list>[^)]*)\)", RegexOptions.ExplicitCapture, 1000)]
-    private static partial Regex List();
 }

@@ -10,7 +10,7 @@ internal static class EnrollCommand
 {
     public static Command Build()
     {
-        var node = new Option<string>("--node") { Description = "This node's name in the topology. Default: its host name." };
+        var node = new Option<string>("--node") { Description = "This node's name in the topology.", DefaultValueFactory = _ => Environment.MachineName };
         var kind = new Option<string>("--kind") { Description = "agent, or probe for a client that only measures.", DefaultValueFactory = _ => "agent" };
         kind.AcceptOnlyFromAmong("agent", "probe");
         var replace = new Option<bool>("--replace") { Description = "Leave the cluster that this node belongs to, if it is another one." };
@@ -25,8 +25,7 @@ internal static class EnrollCommand
             {
                 var former = state.ReadIdentity();
                 var identity = await Enrolment.EnrollAsync(state, portal, token,
-                    parsed.GetValue(node) ?? Environment.MachineName, parsed.GetRequiredValue(kind),
-                    parsed.GetValue(replace), cancellationToken);
+                    parsed.GetRequiredValue(node), parsed.GetRequiredValue(kind), parsed.GetValue(replace), cancellationToken);
                 Console.WriteLine($"Enrolled as {identity.Node} of cluster {identity.Cluster}.");
                 if (former is not null && !identity.IsSameNode(former) && ControlServer.Answers(state.ControlSocket))
                 {

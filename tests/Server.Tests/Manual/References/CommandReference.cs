@@ -86,9 +86,15 @@ internal sealed class CommandReference
     private static string[] Row(Option option) =>
     [
         string.Join(", ", option.Aliases.Append(Usage(option)).Select(name => $"`{name}`")),
-        Markup.Of(option.Description)
-            + (option.HasDefaultValue && option.ValueType != typeof(bool) ? $" Default: `{option.GetDefaultValue()}`." : ""),
+        Markup.Of(option.Description) + Default(option),
     ];
+
+    private static string Default(Option option) => option switch
+    {
+        _ when !option.HasDefaultValue || option.ValueType == typeof(bool) => "",
+        { Name: "--node" } => " Default: the host name.", // not that of the machine which writes the page
+        _ => $" Default: `{option.GetDefaultValue()}`.",
+    };
 
     private static string Usage(Option option) =>
         option.ValueType == typeof(bool) ? option.Name : $"{option.Name} {Value(option, option.HelpName ?? option.Name.Split('-')[^1])}";
