@@ -7,6 +7,23 @@ install_for_guides() {
     "python3|runs the guides|test -x /usr/bin/python3" "iproute2|makes the networks|have ip" "openssl|the BMCs' keys|have openssl"
 }
 
+# The upgrade guide starts from the packages of the previous release, as that release builds them.
+package_previous_release() {
+  local commit=0e4fe492 folder=$root/out/previous
+  [ ! -e "$folder/$commit" ] || return 0
+  step "Building the packages of $commit"
+  (
+    source=$(mktemp -d)
+    trap 'rm -rf "$source"' EXIT
+    git clone --quiet --no-checkout "$root" "$source"
+    git -C "$source" checkout --quiet "$commit" || fail "This needs the commit $commit: use a full clone."
+    "$source/portal" package --arch "$host_arch"
+    rm -rf "$folder"
+    install -D -m 644 -t "$folder" "$source"/out/packages/*.deb
+    : >"$folder/$commit"
+  )
+}
+
 soak_guides() { # part of a page's path, options of "build/guide run"
   local page runnable broken=()
   is_root || fail "The guides' lab needs root."
@@ -15,6 +32,7 @@ soak_guides() { # part of a page's path, options of "build/guide run"
   [ ${#runnable[@]} -gt 0 ] || fail "No guide that runs has \"${1:-}\" in its path."
   install_for_guides
   [[ " $* " == *" --packages "* ]] || (package --arch "$host_arch")
+  if grep -q /opt/lab/previous "${runnable[@]}"; then package_previous_release; fi
   for page in "${runnable[@]}"; do
     step "$page"
     build/guide run "$page" "${@:2}" </dev/null || broken+=("$page")

@@ -13,6 +13,7 @@ from page import Failure
 from processes import Group, run, wait_for
 
 REPOSITORY = HERE.parent.parent
+PREVIOUS_PACKAGES = REPOSITORY / "out/previous"
 ARCHITECTURE = "arm64" if os.uname().machine == "aarch64" else "amd64"
 CLIENT = {"client": ["172.16.0.10"]}
 
@@ -72,6 +73,8 @@ class Lab:
     def offer(self, packages, agent):
         for file in [HERE / "first-boot", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
             shutil.copy(file, self.share)
+        if PREVIOUS_PACKAGES.exists():
+            shutil.copytree(PREVIOUS_PACKAGES, self.share / "previous")
         package = next(self.share.glob("clusterportal-agent_*"), None)
         if not package:
             raise Failure(f"{packages} lacks the agent's .deb. Run: ./portal package")
