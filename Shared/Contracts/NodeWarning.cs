@@ -105,7 +105,7 @@ public static class NodeWarning
     public const string Cloned = "cloned";
 
     /// <summary>
-    /// The other node of a pair answers for a VIP, but <see href="quorum.md#a-pair-without-heartbeats">heartbeats do not pass</see>.
+    /// The other node of a pair is alive, but <see href="quorum.md#a-pair-without-heartbeats">heartbeats do not pass</see>.
     /// </summary>
     /// <remarks>peer, and the VIP for which it answers</remarks>
     public const string PeerUnheard = "peer-unheard";

@@ -2,6 +2,7 @@ using System.Net;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Vips;
 
@@ -50,6 +51,8 @@ internal sealed class PairEvidence : IDisposable
                 yield return NodeWarning.Of(NodeWarning.OtherCluster, $"{peer.Node} sends the heartbeats of another cluster");
             else if (claims.Find(claim => claim.By.Node == peer.Node).Vip is { } vip)
                 yield return NodeWarning.Of(NodeWarning.PeerUnheard, Unheard(peer, vip));
+            else if (WaitsForDeaf(peer))
+                yield return NodeWarning.Of(NodeWarning.PeerUnheard, $"{peer.Node} is alive, but does not receive this node's heartbeats");
         }
 
         var strangers = claims.Select(claim => (claim.Vip, Hardware: AddressProbe.Describe([claim.By.Hardware])));
@@ -60,7 +63,14 @@ internal sealed class PairEvidence : IDisposable
 
     public void Dispose() => LoneStart.Dispose();
 
-    private static Sentence Unheard(PeerReport peer, IPAddress vip) => peer.Paths.Any(path => path.State == PathState.ReceiveOnly)
+    /// <summary>Each of its heartbeats renews the wait for its lease, so that wait does not end by itself.</summary>
+    private bool WaitsForDeaf(PeerReport peer) => IsDeaf(peer) && (_board.Latest, _memory.Topology) is ({ } report, { } topology)
+        && PeerContact.IsLost(report, topology)
+        && report.Placement.Any(plan => plan.WaitingFor == WaitReasons.LeaseGrants && plan.WaitingOn == peer.Node);
+
+    private static bool IsDeaf(PeerReport peer) => peer.Paths.Any(path => path.State == PathState.ReceiveOnly);
+
+    private static Sentence Unheard(PeerReport peer, IPAddress vip) => IsDeaf(peer)
         ? (Sentence)$"{peer.Node} is alive and answers for {vip}, but does not receive this node's heartbeats"
         : $"{peer.Node} is alive and answers for {vip}, but its heartbeats do not arrive";
 }

@@ -31,8 +31,20 @@ internal static class OutageRules
             .Where(member => !view.IsUnresponsive(member)).ToList();
         var mayRunUnseen = plan?.WaitingFor is null ? unseen.Count > 0
             : plan.WaitingFor == WaitReasons.Maintenance && unseen.Contains(plan.WaitingOn ?? "", StringComparer.Ordinal);
-        return mayRunUnseen ? null : Handovers.OfGap(view, group, HeldBack(view, plan, Down(view, group, plan, own)));
+        return mayRunUnseen ? null
+            : Handovers.OfGap(view, group, BehindUnheardPeer(view, group, HeldBack(view, plan, Down(view, group, plan, own))));
     }
+
+    private static Finding BehindUnheardPeer(ClusterView view, GroupView group, Finding down) =>
+        group is { Plan: { WaitingFor: WaitReasons.LeaseGrants, WaitingOn: { } peer }, PlannedBy: { } node }
+        && WarningDescriptors.Names(view.ReportOf(node)!.Warnings, NodeWarning.PeerUnheard, peer)
+            ? down with
+            {
+                Message = $"Group {group.Name} does not start on {node} while {peer} may run it.",
+                Suspects = Keys(node, NodeWarning.PeerUnheard),
+                EndsWithCause = true,
+            }
+            : down;
 
     /// <summary>A lone node waits for a host that answers for a VIP. That host may well serve the clients.</summary>
     private static Finding HeldBack(ClusterView view, PlacementReport? plan, Finding down) =>

@@ -103,6 +103,7 @@ internal static class VerdictRules
     {
         _ when problem.Data.ContainsKey("warning") => NodeFault,
         { Code: ProblemCode.PartlyServed } when problem.Data.GetValueOrDefault("reason") == StatusCheck.NoPing => StatusCheck.NoPing,
+        { Code: ProblemCode.GroupDown } when IsServedByUnheardPeer(view, problem) => ProblemCode.NotBalanced,
         { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked } when Unanswered(view, problem) is not null =>
             ProblemCode.AddressNowhere,
         { Code: ProblemCode.ConditionFailed } when problem.Nodes.Any(view.Group(problem.Data["group"])!.Owners.Contains) =>
@@ -111,6 +112,10 @@ internal static class VerdictRules
         { Code: ProblemCode.NotServed } when ServedView.IsExplained(view, problem) => ProblemCode.NotBalanced,
         _ => problem.Code,
     });
+
+    private static bool IsServedByUnheardPeer(ClusterView view, ClusterProblem down) =>
+        view.Served.OfGroup(down.Subject) is { State: ServedState.Served }
+        && view.Problems.Any(cause => cause.Code == NodeWarning.PeerUnheard && down.Causes.Contains(cause.Key, StringComparer.Ordinal));
 
     private static string? Unanswered(ClusterView view, ClusterProblem problem) => view.Group(problem.Subject) is { IsWanted: true } group
         ? group.Addresses.FirstOrDefault(address => !view.HoldersOf(address).Any())
