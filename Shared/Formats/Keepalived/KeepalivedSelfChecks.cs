@@ -31,11 +31,14 @@ internal sealed class KeepalivedSelfChecks(
     public bool IsPossible(List<(string Node, ImportedService Service)> nodes) => nodes.Count == files.Count
         && nodes[0].Service.Key is { Address: { } vip, Port: > 0 } key && _groupOfVip.Contains(vip.ToString())
         && nodes.TrueForAll(node => node.Node != Own && node.Service.Servers.Count == 1 && ServerOf(node.Service).Port == key.Port
-            && (key.Protocol is IpvsProtocol.Tcp || CheckOf(node.Service).Type is CheckType.Command) && Lines(node).Any());
+            && (key.Protocol is IpvsProtocol.Tcp || CheckOf(node.Service).Type is CheckType.Command)
+            && CheckOf(node.Service).DynamicWeight is not true && Lines(node).Any());
 
     /// <summary>A file need not give its node's address. But nobody ends keepalived because another machine has failed.</summary>
     public bool IsCertain(List<(string Node, ImportedService Service)> nodes)
     {
+        if (nodes.Exists(node => CheckOf(node.Service).Type is CheckType.On or CheckType.Ping))
+            return false;
         if (nodes.TrueForAll(node => IPAddress.IsLoopback(IPAddress.Parse(ServerOf(node.Service).Address))))
             return nodes.TrueForAll(node => Hooks(node).Any(_stopsKeepalived));
         return nodes.DistinctBy(node => ServerOf(node.Service).Address, StringComparer.Ordinal).Count() == nodes.Count
@@ -68,7 +71,8 @@ internal sealed class KeepalivedSelfChecks(
         foreach (var (_, service) in nodes)
         {
             service.Line.Warning(1, $"Each node lists only itself, so {service.Shown} becomes a condition of {groups[at].Name}, and no "
-                + $"virtual service. The server must listen on all addresses. A node can take the VIP again as soon as its check passes.");
+                + $"virtual service. The server, and the port that is checked, must listen on all addresses. "
+                + $"A node can take the VIP again as soon as its check passes.");
             if (CheckOf(service) is { Type: CheckType.Negotiate } check
                 && check is not { Service: "http" or "https", Receive: null, VirtualHost: null })
                 service.Line.Warning(1,
@@ -92,7 +96,7 @@ internal sealed class KeepalivedSelfChecks(
         NodeCondition condition = check switch
         {
             { Type: CheckType.Command } => new ScriptCondition { Name = name, Command = check.Command },
-            { Service: "http" or "https" } => new HttpCondition
+            { Service: "http" or "https", VirtualHost: null } => new HttpCondition
             {
                 Name = name,
                 Request = "/" + check.Request?.TrimStart('/'),

@@ -45,7 +45,12 @@ internal static class FenceLevelImport
         if (level["target-pattern"] is { } pattern)
             return CibPatterns.Select(cib, level, pattern, nodes.Names);
         if (level["target-attribute"] is { } attribute)
-            return nodes.Names.FindAll(node => nodes.Attribute(node, attribute) == level["target-value"] && nodes.UseLabel(attribute));
+        {
+            // Even if it may change: without its level, one of two power supplies would pass as a fence device.
+            nodes.UseLabel(attribute);
+            return nodes.Names.FindAll(node => nodes.Attribute(node, attribute) == level["target-value"]);
+        }
+
         return nodes.Find(level["target"]) is { } target ? [target] : [];
     }
 }

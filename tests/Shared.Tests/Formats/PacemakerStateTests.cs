@@ -37,7 +37,7 @@ public class PacemakerStateTests
     {
         var import = Crm($"node n3 attributes {name}=1\n{database}\n{Reader}\nlocation r reader rule -inf: {name} ne 1");
         Assert.Empty(import.Scores("reader"));
-        Assert.Contains($"{name} is an agent's state", import.Warnings);
+        Assert.Contains($"{name} looks like an agent's state", import.Warnings);
         Assert.Contains("with db and apart from db-primary", import.Warnings);
         import.Report.Differs("Plan downtime");
     }
@@ -52,6 +52,20 @@ public class PacemakerStateTests
             + $"pcs constraint location a rule score=-INFINITY {name} eq on");
         Assert.Empty(import.Scores("a"));
         Assert.Contains("It is not applied to a", import.Warnings);
+    }
+
+    [Fact]
+    public void A_fence_level_survives_an_attribute_that_may_change()
+    {
+        var import = File("s.sh", """
+            pcs cluster setup c n1 n2 n3
+            pcs resource create app ocf:site:app
+            pcs node attribute n1 app-rack=1
+            pcs stonith create a fence_apc pcmk_host_list=n1
+            pcs stonith create b fence_apc pcmk_host_list=n1
+            pcs stonith level add 1 attrib%app-rack=1 a,b
+            """);
+        Assert.Equal(["a", "b"], Assert.Single(import.Report.Created().FenceLevels!).Devices);
     }
 
     [Fact]
@@ -77,7 +91,7 @@ public class PacemakerStateTests
             + Set("instance_attributes", "load=3") + "</transient_attributes></node_state></status></cib>");
         Assert.Equal(["standby", "resource-stickiness"],
             import.Lines(ImportOutcome.Applied).Where(line => line.Contains("is imported")).Select(line => line.Split(' ')[3]));
-        Assert.Matches("^[0-9]+: load is an agent's state.*$", import.Warnings);
+        Assert.Matches("^[0-9]+: load looks like an agent's state.*$", import.Warnings);
     }
 
     [Theory]

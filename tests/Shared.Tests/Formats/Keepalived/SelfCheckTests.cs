@@ -39,6 +39,14 @@ public class SelfCheckTests
     }
 
     [Theory]
+    [InlineData("MISC_CHECK {;misc_path /opt/check;misc_dynamic;}")]
+    [InlineData("PING_CHECK {;}")]
+    [InlineData("")]
+    public void No_condition_is_invented_for_another_check(string check) =>
+        Assert.Null(Read(File(11, Kill, check), File(12, Kill, check)).Topology);
+
+    [Theory]
+    [InlineData("HTTP_GET {;virtualhost shop.example;url {;path /up;};}", typeof(TcpCondition))]
     [InlineData("HTTP_GET {;url {;path /up;};}", typeof(HttpCondition))]
     [InlineData("MISC_CHECK {;misc_path /opt/check;}", typeof(ScriptCondition))]
     public void The_check_keeps_its_kind(string check, Type kind) =>
