@@ -243,7 +243,10 @@ public static class ProblemCode
     /// <manual severity="warning, info" subject="group" details="everyday.md#move-a-group-and-release-it"/>
     public const string GroupPinned = "group-pinned";
 
-    /// <summary>A <see href="placement.md#conditions">condition</see> fails, or the host lacks what a resource needs.</summary>
+    /// <summary>
+    /// A <see href="placement.md#conditions">condition</see> fails, or the host lacks what a resource needs. Or the node has yielded a
+    /// group that was not served there, which needs a cleanup after the repair.
+    /// </summary>
     /// <manual severity="warning" subject="group/condition"/>
     public const string ConditionFailed = "condition-failed";
 

@@ -100,11 +100,11 @@ public sealed class ServedEvidenceTests
     [InlineData(Pending, 3_600, false, ServedState.Unverified)]
     public void A_yield_does_not_end_the_alarm_before_an_answer(ObservationState test, int secondsAgo, bool wasAnswered, ServedState state)
     {
-        var mark = new ConditionReport { Group = "vip", Name = "served", Kind = "served", State = ConditionState.Failing, RulesOut = true };
+        var mark = new ConditionReport { Group = "vip", Name = "served", Kind = "served", State = ConditionState.Failing };
         var view = ClusterView.Of(View(Check).Status.With("lb2", r => r with
         {
             Observations = [Check with { State = test, Since = wasAnswered ? r.At : null }],
-            Conditions = [mark with { Since = r.At.AddSeconds(-secondsAgo) }],
+            Conditions = [mark with { RulesOut = true, Since = r.At.AddSeconds(-secondsAgo) }],
         }));
         Assert.Equal(state, view.Served.OfGroup("vip")!.State);
         Assert.Equal(state == ServedState.NotServed, view.Problems.Any(problem => problem.Severity == ProblemSeverity.Critical));
