@@ -44,7 +44,7 @@ bench() {
     help | -h | --help) bench_usage ;;
     all | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
       reliability | active-active | packets | throughput | import | dashboard | portal | memory | up)
-      if [[ $1 =~ ^(all|routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
+      if [[ $1 =~ ^(routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
     *) bench_usage >&2; fail "There is no verb \"bench $1\"." ;;
   esac
@@ -77,10 +77,8 @@ bench_lab_test() { # seconds, class, runs
 # Every published comparison, or the named ones. Each replaces its tables in docs/figures.md as soon as it ends.
 bench_all() { # [NAME...]
   local name failed=()
-  [ $# -gt 0 ] ||
-    set -- failover addresses loss reliability agent observer checks routed active-active real-server ipvs packets throughput up memory
+  [ $# -gt 0 ] || set -- defaults failover reliability throughput checks agent
   prepare_bench
-  compile ClusterPortal.sln
   build_programs
   export PORTAL_FIGURES=$root/TestResults/figures
   for name; do
@@ -95,7 +93,7 @@ bench_all() { # [NAME...]
 # In "bench all": the published rows, each with as many runs as its comparison needs.
 bench_failover() { # [RUNS] [--intervals LIST] [--fault NAME]
   local runs=10 keepalives=1,0.1,0.01 folder up_pid
-  [ $# -gt 0 ] || [ -z "${PORTAL_FIGURES:-}" ] || runs=published keepalives=0.1,0.01
+  [ $# -gt 0 ] || [ -z "${PORTAL_FIGURES:-}" ] || runs=published keepalives=0.1
   [[ ${1:-} != [0-9]* ]] || { runs=$1; check_runs "$1"; shift; }
   [ "${1:-}" != --intervals ] || { keepalives=${2:-}; shift 2; }
   [ "${1:-}" != --fault ] || { export PORTAL_FAULT=${2:-}; shift 2; }

@@ -6,7 +6,7 @@ internal static class Machine
     public static string Describe()
     {
         var model = File.ReadLines("/proc/cpuinfo").FirstOrDefault(l => l.StartsWith("model name", StringComparison.Ordinal))?.Split(':')[1].Trim();
-        return $"{Environment.ProcessorCount} processors ({model}), {Environment.OSVersion.VersionString}, "
+        return $"{Environment.ProcessorCount} processors ({model}), Linux {Environment.OSVersion.Version.ToString(2)}, "
             + $"{DateTimeOffset.UtcNow:yyyy-MM-dd}";
     }
 }

@@ -50,7 +50,7 @@ public static class FailoverBenchmark
         for (var run = 1; run <= (runs ?? CloseRuns); run++)
         {
             foreach (var fault in contender.Faults.Where(f => f.Name.Contains(OnlyFault, StringComparison.Ordinal)
-                && run <= (runs ?? PublishedRuns(f, keepalive))))
+                && run <= (runs ?? PublishedRuns(f))))
             {
                 await Console.Error.WriteLineAsync($"{contender.Name}, keepalive {keepalive.TotalSeconds} s, run {run}: {fault.Name}");
                 await measurement.RunAsync(fault, report.Of(keepalive, fault.Name, contender.Name), report.Of(keepalive, $"failback after {fault.Name}", contender.Name), cancellationToken);
@@ -60,11 +60,10 @@ public static class FailoverBenchmark
         await contender.StopAsync(cancellationToken);
     }
 
-    private static int PublishedRuns(Fault fault, TimeSpan keepalive) => fault.Name switch
+    private static int PublishedRuns(Fault fault) => fault.Name switch
     {
         "power loss" => CloseRuns,
-        _ when keepalive < TimeSpan.FromSeconds(0.1) => 0,
-        "link cut" => CloseRuns,
+        "link cut" or "restart of the daemon" => 0,
         _ => 5,
     };
 

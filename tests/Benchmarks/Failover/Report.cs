@@ -38,7 +38,9 @@ public sealed class Report
             rows.Add($"{Seconds(keepalive)} | {fault} | {Cell(product)} | {Cell(keepalived)} | {ratio}");
         }
 
-        to.WriteLine(Figures.Table("failover", "Keepalive | Fault | ClusterPortal | keepalived | Ratio", rows));
+        var isFailback = rows.ToLookup(row => row.Contains("| failback", StringComparison.Ordinal));
+        to.Write(Figures.Table("failover", "Keepalive | Fault | ClusterPortal | keepalived | Ratio", isFailback[false]));
+        to.WriteLine(string.Concat(isFailback[true].Select(row => $"| {row} |\n")));
         foreach (var (keepalive, costs) in Costs)
             to.WriteLine(FormattableString.Invariant($"Agent idle at keepalive {Seconds(keepalive)}: {costs.ResidentMegabytes.Max():0.0} MB resident, {costs.CpuPercent.Max():0.0} % of one processor (the highest of {costs.CpuPercent.Count})."));
         foreach (var (keepalive, took) in FirstChange)

@@ -12,7 +12,8 @@ internal static class Profile
     {
         var (here, there) = (Shares(load, ours, flow), Shares(load, theirs, flow));
         return here.OrderByDescending(one => one.Value - there.GetValueOrDefault(one.Key)).Take(Shown)
-            .Select(one => FormattableString.Invariant($"{one.Value,5:0.0} % against {there.GetValueOrDefault(one.Key):0.0} %  {one.Key}"));
+            .Select(one => FormattableString.Invariant(
+                $"{one.Value,5:0.0} % against {there.GetValueOrDefault(one.Key):0.0} %  {one.Key}"));
     }
 
     private static Dictionary<string, double> Shares(Load load, Site site, Flow flow)
