@@ -18,6 +18,9 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
     /// <summary>Twice this is within the time that the control socket's client waits.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(4);
 
+    /// <summary>run-check asks only once, and a silent server takes 3 s of it. The rest is for a busy node.</summary>
+    private static readonly TimeSpan LongestCheck = TimeSpan.FromSeconds(7);
+
     private readonly BlockingCollection<RelayMessage> _replies = new(boundedCapacity: 256);
     private readonly HashSet<string> _silent = new(StringComparer.Ordinal);
     private volatile bool _asking;
@@ -37,8 +40,9 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
             is not { Length: <= RelayMessage.LongestAnswer } content)
             return answers;
         var calls = nodes.Select(node => new Call(new RelayMessage(RelayMessage.Random(), 0, node), content, began)).ToList();
+        var end = began + (command.Verb == OperationKind.RunCheck ? LongestCheck : Longest);
         _asking = true;
-        for (var now = began; calls.Count > 0 && now < began + Longest; now = clock())
+        for (var now = began; calls.Count > 0 && now < end; now = clock())
         {
             foreach (var due in calls.Where(c => c.SendAt <= now))
             {
