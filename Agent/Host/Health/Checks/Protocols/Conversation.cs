@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using ClusterPortal.Agent.Linux.Tls;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Health.Checks.Protocols;
@@ -71,10 +72,32 @@ internal sealed class Conversation : IAsyncDisposable
         }
     }
 
-    public async Task StartTlsAsync()
+    public Task StartTlsAsync()
     {
         // What came before the handshake was not protected, and must not be taken for an answer that was (RFC 3207, 6).
         _start = _end;
+        var host = _attempt.Check.VirtualHost ?? _attempt.Target.Server.Address.ToString();
+        return !_attempt.Check.VerifyCertificate && UnverifiedTlsStream.IsSupported
+            ? StartUnverifiedAsync(host)
+            : StartSslStreamAsync(host);
+    }
+
+    private async Task StartUnverifiedAsync(string host)
+    {
+        var tls = new UnverifiedTlsStream(_stream);
+        _stream = tls;
+        try
+        {
+            _attempt.CertificateEnds = await tls.HandshakeAsync(host, _attempt.Deadline) ? tls.CertificateEnds : throw Closed();
+        }
+        catch (AuthenticationException e)
+        {
+            throw new CheckFailedException(HandshakeFailed(e));
+        }
+    }
+
+    private async Task StartSslStreamAsync(string host)
+    {
         Sentence? trouble = null;
         var verifies = _attempt.Check.VerifyCertificate;
         SystemTrust.Refresh();
@@ -84,7 +107,7 @@ internal sealed class Conversation : IAsyncDisposable
         {
             await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
             {
-                TargetHost = _attempt.Check.VirtualHost ?? _attempt.Target.Server.Address.ToString(),
+                TargetHost = host,
                 CertificateChainPolicy = new X509ChainPolicy
                 {
                     DisableCertificateDownloads = true, // that would not keep to the check's time
@@ -104,7 +127,7 @@ internal sealed class Conversation : IAsyncDisposable
         }
         catch (AuthenticationException e)
         {
-            throw new CheckFailedException(trouble ?? $"TLS handshake failed: {(e.InnerException ?? e).Message}");
+            throw new CheckFailedException(trouble ?? HandshakeFailed(e));
         }
     }
 
@@ -209,6 +232,8 @@ internal sealed class Conversation : IAsyncDisposable
     public static CheckFailedException LineTooLong() => new($"a line of more than {LongestLine} bytes");
 
     public static CheckFailedException Closed() => new($"the server closed the connection");
+
+    private static Sentence HandshakeFailed(AuthenticationException e) => $"TLS handshake failed: {e.GetBaseException().Message}";
 
     private static Sentence Describe(SslPolicyErrors errors, X509Chain? chain) => errors switch
     {
