@@ -60,6 +60,15 @@ internal sealed class Site : AgentCluster
         Run(Host, "nft list set inet clusterportal lease | grep expires; tc filter show dev front ingress | grep clusterportal");
     }
 
+    /// <summary>Kills the agents and deletes the VIP filter. The IPVS table, the sysctls and the VIPs stay.</summary>
+    public void RemoveFilter(IReadOnlyList<string> vips)
+    {
+        Kill(Member);
+        Kill(Host);
+        Run(Host, "nft flush ruleset; for link in $(tc qdisc | awk '/clsact/ { print $5 }'); do tc qdisc del dev $link clsact; done");
+        Ip(Host, vips.Select(vip => $"address replace {vip}/32 dev front"));
+    }
+
     public void WaitFor(IReadOnlyList<string> vips) => Wait.Until(
         () => !vips.Except(Run(Host, "ip -o address show dev front -tentative").Split(' ', '/'), StringComparer.Ordinal).Any(),
         () => $"not all VIPs are set\n{Logs()}", Patience, pauseMs: 2_000);

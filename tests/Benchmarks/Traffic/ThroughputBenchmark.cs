@@ -49,21 +49,23 @@ internal static class ThroughputBenchmark
         var (connections, echoes) = (new Load(program, "connection", Rounds: 201, Count: 5), new Load(program, "echo", 301, 20));
         var direct = new Flow(Site.Client, DirectClient, Backend, DirectVip);
         var nat = new Flow(Site.Client, "10.78.0.4", Backend, NatVip, RealServer);
-        Console.WriteLine(Figures.Table("throughput", "Through IPVS, a second | ClusterPortal | keepalived | Ratio",
+        (string What, Load Load, Flow Flow)[] cases =
         [
-            Row("DR, UDP requests with replies", echoes, direct), Row("NAT, UDP requests with replies", echoes, nat),
-            Row("DR, TCP connections", connections, direct), Row("NAT, TCP connections", connections, nat),
-        ]));
+            ("DR, UDP requests with replies", echoes, direct), ("NAT, UDP requests with replies", echoes, nat),
+            ("DR, TCP connections", connections, direct), ("NAT, TCP connections", connections, nat),
+        ];
+        var filtered = Measure();
         foreach (var setting in Settings(ours).Except(Settings(theirs), StringComparer.Ordinal))
             Console.WriteLine($"Only on the agent's director: {setting}");
         Console.WriteLine("The profile of NAT with UDP, on the agent's director against keepalived's:");
         Console.WriteLine(string.Join('\n', Profile.Excess(echoes with { Rounds = 3_001 }, ours, theirs, nat)));
+        ours.RemoveFilter(Vips);
+        Console.WriteLine(Figures.Table("throughput", "Through IPVS, a second | ClusterPortal | keepalived | Ratio | Without the filter",
+            cases.Zip(filtered, Measure()).Select(row => FormattableString.Invariant(
+                $"{row.First.What} | {1e9 / row.Second.Ours:0} | {1e9 / row.Second.Theirs:0} | {1 / row.Second.Ratio:0.00}")
+                + FormattableString.Invariant($" | {1 / row.Third.Ratio:0.00}"))));
 
-        string Row(string what, Load load, Flow flow)
-        {
-            var time = load.Compare(ours, theirs, flow);
-            return FormattableString.Invariant($"{what} | {1e9 / time.Ours:0} | {1e9 / time.Theirs:0} | {1 / time.Ratio:0.00}");
-        }
+        List<(double Ours, double Theirs, double Ratio)> Measure() => [.. cases.Select(one => one.Load.Compare(ours, theirs, one.Flow))];
     }
 
     private static string Table(Site site) => site.Run(Host, "ipvsadm -Sn | sort");
