@@ -11,6 +11,7 @@ internal sealed class FileReview
     private readonly List<NodeFiles> _all;
     private readonly List<NodeFiles> _read;
     private readonly Dictionary<string, SettingPlaces> _places;
+    private readonly SelfCheckReview _selfChecks;
     private readonly List<FileDifference> _edited;
     private readonly List<FileDifference> _open;
     private readonly List<FileDifference> _carried = [];
@@ -20,6 +21,7 @@ internal sealed class FileReview
     {
         (_all, _read) = (nodes, nodes.FindAll(own => own.Report.Topology is not null));
         _places = _read.ToDictionary(own => own.Node, own => new SettingPlaces(own), StringComparer.Ordinal);
+        _selfChecks = new SelfCheckReview(topology, _read);
         var all = Differences(topology);
         _open = [.. all];
         // If a revision once agreed with the files, somebody has chosen to differ.
@@ -46,9 +48,12 @@ internal sealed class FileReview
         .. Lines(_carried, (d, place) => $"{d.Node}: The take-over sets {d.Setting} for this node as in {place}."),
     ];
 
+    public IEnumerable<Sentence> Obstacles => _selfChecks.Obstacles;
+
     public IEnumerable<Sentence> Objections =>
     [
         .. _all.Except(_read).Select(own => Unread(own.Node, ErrorIn(own))),
+        .. _selfChecks.Objections,
         .. Lines(_open, (d, place) => $"{d.Node}: {place} differs from the topology in {d.Setting}. The topology would apply."),
     ];
 

@@ -1,5 +1,7 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
+using ClusterPortal.Shared.Formats.Keepalived;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.CutOver;
@@ -14,13 +16,19 @@ internal sealed class NodeFiles(ClusterTopology cluster, string node, IReadOnlyL
 
     public ImportReport Report => field ??= Import(cluster, [this]);
 
-    public static ImportReport Import(ClusterTopology cluster, IEnumerable<NodeFiles> nodes)
+    public static string AnswerKey(VirtualService service) => KeepalivedServiceMerge.KeyOf(IpvsCompiler.Key(service));
+
+    /// <param name="selfChecks">The answer for the virtual servers that the cluster has as conditions.</param>
+    public static ImportReport Import(ClusterTopology cluster, IEnumerable<NodeFiles> nodes, string selfChecks = KeepalivedSelfChecks.Own)
     {
         var answers = cluster.Nodes.Where(n => n.Addresses.Count > 0)
             .ToDictionary(n => "address." + n.Name, n => n.Addresses[0].Address, StringComparer.Ordinal);
         // One node's file may not show what all of them did: that a virtual server is only a check. Its condition is named after it.
         foreach (var condition in cluster.Groups.SelectMany(group => group.Conditions ?? []))
-            answers["servers." + condition.Name] = Formats.Keepalived.KeepalivedSelfChecks.Own;
+            answers["servers." + condition.Name] = selfChecks;
+        // Nor does it show that the other nodes send their clients to this one too.
+        foreach (var service in cluster.VirtualServices)
+            answers[AnswerKey(service)] = KeepalivedServiceMerge.All;
         var request = new ImportRequest
         {
             Name = cluster.Name,
@@ -35,6 +43,13 @@ internal sealed class NodeFiles(ClusterTopology cluster, string node, IReadOnlyL
         choices.ForEach(question => answers[question.Key] = question.Choices[0]);
         return choices is [] ? report : Importer.Read(request, names);
     }
+
+    /// <summary>The virtual servers that <see cref="Report"/> has as conditions, because the cluster does.</summary>
+    public IEnumerable<VirtualService> ReplacedServices() =>
+        Report.Questions.Any(question => question.Choices.Contains(KeepalivedSelfChecks.Own, StringComparer.Ordinal))
+        && Import(cluster, [this], KeepalivedServiceMerge.All).Topology is { } literal
+            ? literal.VirtualServices.ExceptBy(Report.Topology!.VirtualServices.Select(IpvsCompiler.Key), IpvsCompiler.Key)
+            : [];
 
     public NodeFiles With(IReadOnlyList<ImportFile> others) => new(cluster, node, others);
 

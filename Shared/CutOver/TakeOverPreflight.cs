@@ -72,6 +72,7 @@ internal sealed class TakeOverPreflight(ClusterTopology topology, long revision,
         // A new revision interrupts nothing only while no agent runs a group.
         var mayCarry = terms.Commit is not null && GroupOwners.Nodes(found).TrueForAll(node => found[node].Report!.Observing);
         var review = new FileReview(Topology, terms.Earlier, files, mayCarry);
+        CutOverException.ThrowIfAny(review.Obstacles);
         nodes.Found?.Invoke(review.Notes);
         var ranked = Topology.Groups.SelectMany(group => group.Preferences).Where(own => own.Score > 0 && files.Count > 0);
         var unread = answers.Select(one => one.Node).Union(ranked.Select(own => own.Node), StringComparer.Ordinal)

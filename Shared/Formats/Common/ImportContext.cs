@@ -22,7 +22,7 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
     /// <value>The names, in lower case, by which other files may refer to the ldirectord files that are here.</value>
     public IReadOnlySet<string> LdirectordConfigs { get; set; } = new HashSet<string>(StringComparer.Ordinal);
 
-    /// <value>The pcs and crm commands that were skipped until a variable is answered.</value>
+    /// <value>The pcs, crm and ipvsadm commands that were skipped until a variable is answered.</value>
     public HashSet<SourceLine> Postponed { get; } = [];
 
     public IReadOnlyList<ImportQuestion> Questions => [.. _questions.Values];

@@ -17,7 +17,13 @@ internal static partial class KeepalivedDependence
     public static bool IsLikely(NodeCondition condition) =>
         IsCertain(condition) || (condition is ScriptCondition script && LooksForIt(string.Join(' ', script.Command)));
 
-    public static bool LooksForIt(string command) => Probe().IsMatch(command);
+    public static bool LooksForIt(string command) => Probe().IsMatch(WithoutBrackets(command));
+
+    /// <summary>Scripts write [k]eepalived so that grep does not find itself.</summary>
+    public static string WithoutBrackets(string command) => Bracketed().Replace(command, "${letter}");
+
+    [GeneratedRegex(@"\[(?<letter>[a-z])\]", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Bracketed();
 
     [GeneratedRegex(@"^(\S*/)?((killall|pkill) -0|pidof|pgrep( -x)?|systemctl is-active( -q| --quiet)?) keepalived(\.service)?$",
         RegexOptions.ExplicitCapture, 10_000)]

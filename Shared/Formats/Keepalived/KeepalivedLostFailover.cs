@@ -49,7 +49,7 @@ internal static partial class KeepalivedLostFailover
     /// <summary>Tells whether a statement runs such a command, itself or in a script that is among the files.</summary>
     private static Func<Statement, bool> Running(ImportContext context, Func<string, bool> matches)
     {
-        var scripts = context.Each(FormatKind.Script).Concat(context.Each(FormatKind.Unknown))
+        var scripts = KeepalivedScripts.Imported(context)
             .Where(script => script.Statements.Any(matches)).Select(script => script.Path[^1]).ToHashSet(StringComparer.Ordinal);
         return statement => string.Join(' ', statement.Words.Skip(1).Select(word => word.Text)) is var command
             && (matches(command) || scripts.Overlaps(command.Split(' ', '/', '\'', ';')));
@@ -61,7 +61,7 @@ internal static partial class KeepalivedLostFailover
     private static bool RunsProgram(Statement statement) =>
         statement.Name is "script" or "misc_path" or "quorum_down" || statement.Name.StartsWith("notify", StringComparison.Ordinal);
 
-    private static bool StopsKeepalived(string command) => Stop().IsMatch(command.Split(" #")[0]);
+    private static bool StopsKeepalived(string command) => Stop().IsMatch(KeepalivedDependence.WithoutBrackets(command.Split(" #")[0]));
 
     /// <summary>Signal 0 only asks whether the process exists.</summary>
     [GeneratedRegex(@"\b(stop|restart|disable\s+--now|p?kill|killall|killproc)\s(?!\s*-(0|s 0|HUP)\b)[^;&>]{0,100}"

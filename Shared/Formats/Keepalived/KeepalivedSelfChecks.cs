@@ -73,6 +73,9 @@ internal sealed class KeepalivedSelfChecks(
             service.Line.Warning(1, $"Each node lists only itself, so {service.Shown} becomes a condition of {groups[at].Name}, and no "
                 + $"virtual service. The server, and the port that is checked, must listen on all addresses. "
                 + $"A node can take the VIP again as soon as its check passes.");
+            if (nodes.Count == 1 && !IPAddress.IsLoopback(IPAddress.Parse(ServerOf(service).Address)))
+                service.Line.Warning(1, $"Only one node's file was read. If the others list {ServerOf(service).Address} too, "
+                    + $"answer {KeepalivedServiceMerge.KeyOf(service.Key)} with all, which keeps the virtual service.");
             if (CheckOf(service) is { Type: CheckType.Negotiate } check
                 && check is not { Service: "http" or "https", Receive: null, VirtualHost: null })
                 service.Line.Warning(1,

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Keepalived;
@@ -8,7 +9,10 @@ namespace ClusterPortal.Shared.Formats.Keepalived;
 /// <summary>Joins the nodes' virtual servers. All directors share one table, so every difference between the files is reported.</summary>
 internal sealed class KeepalivedServiceMerge(ImportContext context, List<KeepalivedFile> files, KeepalivedSelfChecks selfChecks)
 {
-    private const string All = "all";
+    /// <summary>The answer that keeps the virtual service, with every file's real servers.</summary>
+    public const string All = "all";
+
+    public static string KeyOf(IpvsServiceKey service) => "servers." + ImportedNames.Plain(ImportedService.Name(service));
 
     public List<ImportedService> Join()
     {
@@ -80,7 +84,7 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
     private string? Choose(List<(string Node, ImportedService Service)> nodes)
     {
         var first = nodes[0].Service;
-        var (key, differs, mayBeOwn) = (KeyOf(first), Differing(nodes).Count > 0, selfChecks.IsPossible(nodes));
+        var (key, differs, mayBeOwn) = (KeyOf(first.Key), Differing(nodes).Count > 0, selfChecks.IsPossible(nodes));
         var assumed = mayBeOwn && selfChecks.IsCertain(nodes) ? KeepalivedSelfChecks.Own : null;
         if (!mayBeOwn && nodes.TrueForAll(selfChecks.ListsOnlyItself))
         {
@@ -102,8 +106,6 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
         return answer;
     }
 
-    private static string KeyOf(ImportedService service) => "servers." + ImportedNames.Plain(service.Shown);
-
     private static List<ImportedService> Differing(List<(string Node, ImportedService Service)> nodes)
     {
         var first = nodes[0].Service.Servers;
@@ -114,7 +116,7 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
     private static ImportedService Servers(List<(string Node, ImportedService Service)> nodes, string? answer)
     {
         var (first, differing) = (nodes[0].Service, Differing(nodes));
-        var key = KeyOf(first);
+        var key = KeyOf(first.Key);
         foreach (var other in differing)
         {
             var (here, there) = (Odd(other, first), Odd(first, other));

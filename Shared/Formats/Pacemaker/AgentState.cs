@@ -36,7 +36,7 @@ internal sealed class AgentState
     }
 
     /// <value>Some agent may write attributes, also one that looks like a label.</value>
-    public bool IsPossible { get; private set; }
+    private bool IsPossible { get; set; }
 
     public static Sentence Lost(string name) => $"{name} looks like an agent's state, and is not imported. If that agent will run here, "
         + $"plan downtime, and copy the current value with \"clusterportal-agent attribute\" before it starts.";

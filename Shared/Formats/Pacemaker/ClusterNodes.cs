@@ -33,10 +33,9 @@ internal sealed class ClusterNodes(ImportContext context, ImportedMembership mem
     {
         foreach (var (name, settings) in _labels)
         {
-            if (_used.Contains(name) && state.IsPossible)
+            // Any unit or cron job can call crm_attribute, so the agents in use do not show that a label is constant.
+            if (_used.Contains(name))
                 settings.Pair(name)!.Warn($"Rules take {name} as constant. If an agent or a script changes it, use a condition instead.");
-            else if (_used.Contains(name))
-                settings.Pair(name)!.Translated($"Rules read {name} once, at import.");
             else if (state.MayRead(name))
                 settings.Pair(name)!.Warn(
                     $"{name} is not imported. If an agent needs it, copy it with \"clusterportal-agent attribute\".");

@@ -10,6 +10,9 @@ internal sealed class Locations(Cib cib, ResourceTree tree, ClusterNodes nodes, 
     /// <summary>With resource-discovery=exclusive, a resource runs only on the nodes that such locations match.</summary>
     private readonly Dictionary<Primitive, HashSet<string>> _exclusive = [];
 
+    /// <summary>Whether crm_resource gives this id to the constraint of a move or ban.</summary>
+    public static bool IsLeftover(string id) => id.Split('-', 3) is ["cli", "prefer" or "ban" or "standby", _];
+
     /// <summary>Whether it runs only where a location allows it.</summary>
     public bool IsOptIn(Primitive primitive) => !symmetric || _exclusive.ContainsKey(primitive);
 
@@ -166,5 +169,8 @@ internal sealed class Locations(Cib cib, ResourceTree tree, ClusterNodes nodes, 
         source.Applied(score <= -CibValues.Infinity
             ? promoted ? (Sentence)$"{id} is never promoted on {node}." : $"{id} never runs on {node}."
             : $"The score of {id} on {node} changes by {score}.");
+        if ((source.Tag is "rule" ? source.Parent : source) is { } location && IsLeftover(location.Id))
+            location.Warn($"{location.Id} is left over from a move or ban, and becomes permanent. Unless you want that, delete this "
+                + $"constraint and import again, or remove the preference of {id} for {node} from the topology.");
     }
 }

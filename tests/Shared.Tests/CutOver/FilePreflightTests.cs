@@ -10,6 +10,7 @@ namespace ClusterPortal.Shared.Tests.CutOver;
 public sealed class FilePreflightTests
 {
     private const string Path = "/etc/keepalived/keepalived.conf";
+    private const string Servers = "servers.tcp-192.0.2.100-3306";
 
     private const string OfA = """
         vrrp_script check {
@@ -157,6 +158,60 @@ public sealed class FilePreflightTests
         var said = await RunAsync(node => fixture == "keepalived-pair" ? [files[names.IndexOf(node)]] : files, isStrict: true);
         Assert.True(said.EndsWith("passed", StringComparison.Ordinal) && _revisions.Count == 1, said);
     }
+
+    [Theory]
+    [InlineData(true, "")]
+    [InlineData(true, "notify_down \"pkill keepalived\"")]
+    [InlineData(false, "notify_down \"pkill keepalived\"")]
+    public async Task A_single_writer_that_became_a_condition_refuses_until_it_is_imported_again(bool unicast, string hook)
+    {
+        ImportFile[] Files(string node) => Database(node, "192.0.2.11", unicast, hook);
+        ImportOnA(Files("a"));
+        Assert.Matches($"b: {Path}:4 lists the real server 192.0.2.11.*--answer {Servers}=all", await RunAsync(Files, isStrict: false));
+        Assert.Single(_revisions);
+        ImportOnA(Files("a"), $"{Servers}=all");
+        Assert.EndsWith("passed", await RunAsync(Files, isStrict: true));
+        Assert.Equal("192.0.2.11", Assert.Single(Assert.Single(_revisions[^1].VirtualServices).RealServers).Address);
+    }
+
+    [Fact]
+    public async Task An_import_of_both_files_keeps_a_single_writer_and_passes()
+    {
+        static ImportFile[] Files(string node) => Database(node, "192.0.2.11");
+        var request = Fixtures.Request(Files("a")[0] with { Name = "a" + Path }, Files("b")[0] with { Name = "b" + Path });
+        _revisions[0] = Importer.Read(request with { AcceptSplitRisk = true }).Created();
+        Assert.Single(_revisions[0].VirtualServices);
+        Assert.EndsWith("passed", await RunAsync(Files, isStrict: true));
+    }
+
+    [Theory]
+    [InlineData("192.0.2.11", "192.0.2.12", "passed$")]
+    [InlineData("198.51.100.11", "198.51.100.12", "passed$")]
+    [InlineData("127.0.0.1", "127.0.0.1", "passed$")]
+    [InlineData("192.0.2.100", "192.0.2.100", "passed$")]
+    [InlineData("192.0.2.11", "192.0.2.21", "lists the real server 192.0.2.21.*--allow stop.$")]
+    [InlineData("192.0.2.12", "192.0.2.11", "lists the real server 192.0.2.11.*join.$")]
+    public async Task A_condition_stands_only_for_a_nodes_own_server(string ofA, string ofB, string expected)
+    {
+        ImportOnA(Database("a", ofA), $"{Servers}=own");
+        Assert.Matches(expected, await RunAsync(node => Database(node, node == "a" ? ofA : ofB), isStrict: true));
+    }
+
+    private static ImportFile[] Database(string node, string server, bool unicast = true, string hook = "")
+    {
+        var (own, peer, priority) = node == "a" ? (11, 12, 110) : (12, 11, 95);
+        return [Fixtures.File(Path,
+            $"virtual_server 192.0.2.100 3306 {{\nprotocol TCP\nlb_kind DR\n"
+            + $"real_server {server} 3306 {{\n{hook}\nTCP_CHECK {{\n}}\n}}\n}}\n"
+            + Imports.Vrrp(priority, unicast ? $"unicast_src_ip 192.0.2.{own}\nunicast_peer {{\n192.0.2.{peer}\n}}" : ""))];
+    }
+
+    private void ImportOnA(ImportFile[] files, params string[] answers) => _revisions[0] = Importer.Read(
+        Fixtures.Request(files[0] with { Name = "a" + Path }, Fixtures.File("hosts", "192.0.2.11 a\n192.0.2.12 b\n")) with
+        {
+            AcceptSplitRisk = true,
+            Answers = ImportText.Answers(["nodes.others=b", .. answers]),
+        }).Created();
 
     private void Edit(Group web) => _revisions.Add(_revisions[^1] with { Groups = [web] });
 

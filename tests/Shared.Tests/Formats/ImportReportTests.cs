@@ -27,6 +27,8 @@ public class ImportReportTests
     [InlineData("pcs resource defaults resource-stickiness=5\npcs resource create a IPaddr2 ip=$VIP\npcs resource group add g a")]
     [InlineData("crm configure rsc_defaults resource-stickiness=5\ncrm configure primitive a IPaddr2 ip=$VIP\ncrm configure group g a")]
     [InlineData("crm configure node n1\ncrm configure primitive a IPaddr2 ip=$VIP\ncrm configure group g a", "# as typed")]
+    [InlineData("ifconfig eth0:0 $VIP\nipvsadm -A -t $VIP:80\nipvsadm -a -t 192.0.2.9:80 -r 192.0.2.21")]
+    [InlineData("ipvsadm -C\nipvsadm -A -t $VIP:80")]
     public void An_unanswered_variable_is_the_only_finding(string script, string head = "#!/bin/sh")
     {
         var report = Read(("s.sh", $"{head}\n{script}"));

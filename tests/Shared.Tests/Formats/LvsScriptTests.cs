@@ -69,7 +69,17 @@ public class LvsScriptTests
         var report = Read(file);
         Assert.Null(report.Topology);
         Assert.Contains(report.Questions, q => q is { Key: "variable.R", Required: true });
+        Assert.Single(report.Lines, l => l.Outcome is ImportOutcome.Error);
+        Assert.All(report.Problems.Where(p => p.Severity == "error"), p => Assert.Equal("answer-needed", p.Code));
         Assert.Equal("10.0.0.1", Answered(["variable.R=10.0.0.1"], file).Created().VirtualServices[0].RealServers[0].Address);
+    }
+
+    [Fact]
+    public void A_service_that_waits_for_an_answer_is_not_called_undefined()
+    {
+        var file = ("lvs", "#!/bin/sh\nipvsadm -A -t 192.0.2.9:80 -s $HOW\nipvsadm -a -t 192.0.2.9:80 -r 192.0.2.21\n");
+        Assert.DoesNotContain("not defined", Read(file).Lines[2].Message);
+        Assert.Single(Answered(["variable.HOW=rr"], file).Created().VirtualServices[0].RealServers);
     }
 
     [Fact]

@@ -7,19 +7,22 @@ namespace ClusterPortal.Shared.Tests.Formats;
 public class PacemakerPlacementTests
 {
     private const string Three = "primitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\n";
+    private const string Rack = "Rules take rack as constant. If an agent or a script changes it, use a condition instead.";
+    private const string Uname = "The name must be what uname -n prints there.";
+    private const string RackWarnings = $"1: {Rack} Node n1. {Uname}\n2: {Rack} Node n2. {Uname}";
 
     [Theory]
     [InlineData("location 1 a -inf: n1\nlocation 2 a inf: n1\nlocation 3 a 50: n2\nlocation 4 a 5: N2", "n1=-1000000 n2=55")]
     [InlineData("location 1 a rule 200: #uname eq n2 \\\n rule 100: #uname ne n3", "n1=100 n2=300")]
-    [InlineData("location 1 a rule -inf: not_defined rack or rack number:gt 1", "n2=-1000000 n3=-1000000")]
-    [InlineData("location 1 a rule rack: defined rack", "n1=1 n2=2")]
+    [InlineData("location 1 a rule -inf: not_defined rack or rack number:gt 1", "n2=-1000000 n3=-1000000", RackWarnings)]
+    [InlineData("location 1 a rule rack: defined rack", "n1=1 n2=2", RackWarnings)]
     [InlineData("location 1 /^[ab]$/ 7: n1\nlocation 2 { a c } 1: n1\ntag t a b\nlocation 3 t 2: n3", "n1=8 n3=2")]
     [InlineData("location 1 b 100: n2\nlocation 2 c 10: n2\ncolocation 3 inf: b a\ncolocation 4 inf: c b", "n2=110")]
-    public void Scores_add_up(string text, string expected)
+    public void Scores_add_up(string text, string expected, string warnings = "")
     {
         var import = PacemakerImport.Crm(Three + text);
         Assert.Equal(expected, import.Scores("a"));
-        Assert.Equal("", import.Warnings);
+        Assert.Equal(warnings, import.Warnings);
     }
 
     [Theory]

@@ -108,4 +108,45 @@ public class PacemakerStateTests
         Assert.Equal(starts, import.Warnings.Contains("the order becomes optional"));
         Assert.Equal(!starts, import.Report.Problems.Any(problem => problem.Code == "never-starts"));
     }
+
+    [Theory]
+    [InlineData("systemd:app", "app-status")]
+    [InlineData("lsb:app", "ready")]
+    public void A_script_may_change_any_label_that_a_rule_reads(string agent, string name) =>
+        Assert.Contains($"Rules take {name} as constant",
+            Crm($"node n3 attributes {name}=down\nprimitive a {agent}\nlocation r a rule -inf: {name} ne up").Warnings);
+
+    [Theory]
+    [InlineData("location cli-prefer-a a role=Started inf: n2", "cli-prefer-a")]
+    [InlineData("location cli-ban-a-on-n2 a -inf: n2", "cli-ban-a-on-n2")]
+    [InlineData("location cli-standby-a a rule -inf: #uname eq n2", "cli-standby-a")]
+    [InlineData("pcs resource ban a n2", "cli-ban-a-on-n2")]
+    [InlineData("pcs resource move-with-constraint a n2", "cli-prefer-a")]
+    public void What_a_move_left_behind_applies_with_a_warning(string line, string id)
+    {
+        var import = line is ['p', ..] ? File("s.sh", $"pcs cluster setup c n1 n2 n3\npcs resource create a Dummy\n{line}")
+            : Crm($"primitive a Dummy\n{line}");
+        Assert.StartsWith("n2=", import.Scores("a"));
+        Assert.Matches($"{id} is left over.*of a for n2", import.Warnings);
+    }
+
+    [Fact]
+    public void So_does_one_that_pcs_lists() => Assert.Contains("cli-prefer-a is left over", File("config.txt", """
+        Cluster Name: c
+        Corosync Nodes:
+         n1 n2 n3
+        Pacemaker Nodes:
+         n1 n2 n3
+        Resources:
+         Resource: a (class=ocf provider=heartbeat type=Dummy)
+        Location Constraints:
+          Resource: a
+            Enabled on: n2 (score:INFINITY) (role: Started) (id:cli-prefer-a)
+        """).Warnings);
+
+    [Theory]
+    [InlineData("location client a inf: n2")]
+    [InlineData("location cli-prefer-a a rule inf: #uname eq n2 and date lt 2020-01-01")]
+    public void Other_locations_and_moves_with_a_lifetime_are_no_leftovers(string line) =>
+        Assert.DoesNotContain("left over", Crm($"primitive a Dummy\n{line}").Warnings);
 }

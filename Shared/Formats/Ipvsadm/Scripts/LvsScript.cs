@@ -111,6 +111,9 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
         {
             foreach (var name in call.Missing)
                 Ask(context, name);
+            // Other lines build on a service. None depends on a real server, so their verdicts hold without it.
+            if (call.Missing.Count > 0 && words.Exists(w => w.Text is ['-', 'A', ..] or "--add-service"))
+                context.Postponed.Add(line);
             line.Error(1, call.Missing.Count > 0
                 ? (Sentence)$"The script does not determine the value of {string.Join(", ", call.Missing)}. Give it as an answer."
                 : $"This line uses the output of a program, which is never run. Write the value, or import the output of ipvsadm-save.");

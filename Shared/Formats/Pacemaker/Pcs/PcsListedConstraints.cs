@@ -47,6 +47,8 @@ internal sealed class PcsListedConstraints(PcsCib cib)
 
     private void Location(string[] words, bool namesResource)
     {
+        // The words have no ids, but only its id tells what a move has left behind.
+        var id = Array.Find(cib.At.Line.Clean.Split(' ', ':', ')'), Locations.IsLeftover);
         switch (words)
         {
             case ["Resource:", _] or ["Resource", "pattern:", _]:
@@ -54,20 +56,20 @@ internal sealed class PcsListedConstraints(PcsCib cib)
                 break;
             case ["Node:", _, ..] or ["Enabled" or "Disabled", "on:", _, ..]:
                 var at = words[0] is "Node:" ? 1 : 2;
-                _current = _commands.Location(null, _resource, ["node=" + words[at], .. words[(at + 1)..]]);
+                _current = _commands.Location(id, _resource, ["node=" + words[at], .. words[(at + 1)..]]);
                 break;
             case [var resource, "prefers" or "avoids", "node", var node, "with", "score", var score]:
-                _current = _commands.Location(null, resource, ["node=" + node, (words[1] is "avoids" ? "score=-" : "score=") + score]);
+                _current = _commands.Location(id, resource, ["node=" + node, (words[1] is "avoids" ? "score=-" : "score=") + score]);
                 break;
             case [("Started" or "Promoted" or "Unpromoted" or "Master" or "Slave") and var role, _, ..] when words.Length < 10:
                 Location(words[1..], namesResource: true);
                 _current?.Set("role", role);
                 break;
             case [var resource] when namesResource:
-                _current = _commands.Location(null, resource, []);
+                _current = _commands.Location(id, resource, []);
                 break;
             case ["Constraint:", _, .. var options]:
-                _current = _commands.Location(null, _resource, options);
+                _current = _commands.Location(id, _resource, options);
                 break;
             // A nested rule has no score, or 0.
             case ["Rule:", .. var options]

@@ -23,6 +23,10 @@ public class SelfCheckTests
         AssertCondition(Request(File(11, "")).Answered(("nodes.others", "lb2"), ("address.lb1", "192.0.2.11")).Created());
 
     [Fact]
+    public void One_file_cannot_rule_out_a_single_writer() =>
+        Request(File(11, "")).Answered(("nodes.others", "lb2"), ("address.lb1", "192.0.2.11")).Differs($"answer {Key} with all");
+
+    [Fact]
     public void Otherwise_the_user_decides()
     {
         var request = Request(File(11, "notify_down /opt/down"), File(12, "notify_down /opt/down"));
