@@ -170,7 +170,7 @@ public static class ProblemCode
     /// An enabled, managed group has started nowhere. <c>data.waiting</c> says <see href="problems.md#why-a-group-is-waiting">why</see>.
     /// A warning for the first 3 s of an orderly move of VIPs.
     /// </summary>
-    /// <manual severity="critical" subject="group"/>
+    /// <manual severity="critical" subject="group" details="problems.md#why-a-node-is-excluded"/>
     public const string GroupDown = "group-down";
 
     /// <summary>It waits for an operator: a cleanup, fencing, the end of maintenance, or the stop of a copy.</summary>

@@ -14,7 +14,7 @@ public static class RemedyGuide
 
     /// <summary>Null for an unknown code.</summary>
     public static Sentence? For(string code) =>
-        Usual(code).Append(Hint(code)).OfType<Sentence>().ToList() is [_, ..] parts ? Sentence.Join(parts) : null;
+        Usual(code).Concat([Hint(code), Command(code)]).OfType<Sentence>().ToList() is [_, ..] parts ? Sentence.Join(parts) : null;
 
     private static Sentence?[] Usual(string code) => code switch
     {
@@ -72,6 +72,15 @@ public static class RemedyGuide
         ProblemCode.CertificateExpired => [RenewCertificate],
         ProblemCode.ServerLost => [AwaitCheck],
         _ => [WarningDescriptors.Find(code)?.Remedy],
+    };
+
+    /// <summary>For a cluster without a dashboard.</summary>
+    private static Sentence? Command(string code) => code switch
+    {
+        ProblemCode.GroupDown or ProblemCode.CloneIncomplete =>
+            $"On a node, \"clusterportal-agent status\" says what the group is waiting for.",
+        ProblemCode.ServerDown => $"\"clusterportal-agent run-check\" with the name of the service repeats it.",
+        _ => null,
     };
 
     /// <summary>What the list of problems has no room for.</summary>
