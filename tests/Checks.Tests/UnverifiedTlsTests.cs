@@ -33,7 +33,7 @@ public sealed class UnverifiedTlsTests
     [InlineData("bücher.example")]
     [InlineData("192.0.2.7")]
     [InlineData("[2001:db8::7]")]
-    public async Task A_server_gets_the_same_name_and_ciphers_as_from_a_check_that_verifies(string host)
+    public async Task A_server_gets_the_same_name_and_ciphers_as_from_a_check_that_verifies(string? host)
     {
         var verifying = await OfferAsync(Check with { VirtualHost = host, VerifyCertificate = true });
 

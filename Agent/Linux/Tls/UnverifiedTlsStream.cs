@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Linux.Tls;
 
 /// <summary>
 /// A TLS client for health checks that accept any certificate. SslStream would create an OpenSSL context and build the chain for each
-/// handshake, which doubles its cost. One asynchronous operation may be under way at a time.
+/// handshake. One asynchronous operation may be under way at a time.
 /// </summary>
 public sealed class UnverifiedTlsStream(Stream transport) : Stream
 {
