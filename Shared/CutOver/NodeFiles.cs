@@ -26,9 +26,6 @@ internal sealed class NodeFiles(ClusterTopology cluster, string node, IReadOnlyL
         // One node's file may not show what all of them did: that a virtual server is only a check. Its condition is named after it.
         foreach (var condition in cluster.Groups.SelectMany(group => group.Conditions ?? []))
             answers["servers." + condition.Name] = selfChecks;
-        // Nor does it show that the other nodes send their clients to this one too.
-        foreach (var service in cluster.VirtualServices)
-            answers[AnswerKey(service)] = KeepalivedServiceMerge.All;
         var request = new ImportRequest
         {
             Name = cluster.Name,
@@ -41,13 +38,16 @@ internal sealed class NodeFiles(ClusterTopology cluster, string node, IReadOnlyL
         // A choice between the nodes' real servers must not hide their other settings. The comparison still reports it.
         var choices = report.Questions.Where(question => question is { Required: true, Answered: false, Choices: [_, ..] }).ToList();
         choices.ForEach(question => answers[question.Key] = question.Choices[0]);
-        return choices is [] ? report : Importer.Read(request, names);
+        // One file does not show that the other nodes send their clients to this one too. Answers are limited, so give only these.
+        var kept = cluster.VirtualServices.Select(AnswerKey)
+            .Intersect(report.Questions.Where(MayBeSelfCheck).Select(question => question.Key), StringComparer.Ordinal).ToList();
+        kept.ForEach(key => answers[key] = KeepalivedServiceMerge.All);
+        return choices is [] && kept is [] ? report : Importer.Read(request, names);
     }
 
     /// <summary>The virtual servers that <see cref="Report"/> has as conditions, because the cluster does.</summary>
     public IEnumerable<VirtualService> ReplacedServices() =>
-        Report.Questions.Any(question => question.Choices.Contains(KeepalivedSelfChecks.Own, StringComparer.Ordinal))
-        && Import(cluster, [this], KeepalivedServiceMerge.All).Topology is { } literal
+        Report.Questions.Any(MayBeSelfCheck) && Import(cluster, [this], KeepalivedServiceMerge.All).Topology is { } literal
             ? literal.VirtualServices.ExceptBy(Report.Topology!.VirtualServices.Select(IpvsCompiler.Key), IpvsCompiler.Key)
             : [];
 
@@ -61,4 +61,7 @@ internal sealed class NodeFiles(ClusterTopology cluster, string node, IReadOnlyL
     /// <param name="on">The topology's node to compare with; by default this one.</param>
     public List<FileDifference> Differences(ClusterTopology topology, string? on = null) =>
         [.. NodeSettings.Differences(Report.Topology!, node, topology, on ?? node)];
+
+    private static bool MayBeSelfCheck(ImportQuestion question) =>
+        question.Choices.Contains(KeepalivedSelfChecks.Own, StringComparer.Ordinal);
 }

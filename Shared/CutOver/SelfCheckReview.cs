@@ -19,9 +19,9 @@ internal sealed class SelfCheckReview
         {
             foreach (var one in same.Where(one => !IsOwn(one)))
             {
-                if (holders.Contains(one.Server) || same.Count(other => other.Server.Equals(one.Server)) > 1)
+                if (holders.Contains(one.Server))
                     Obstacles.Add(Describe(one));
-                else if (same.Any(IsOwn))
+                else if (same.Any(IsOwn) || same.Count(other => other.Server.Equals(one.Server)) > 1)
                     Objections.Add(Describe(one));
             }
         }

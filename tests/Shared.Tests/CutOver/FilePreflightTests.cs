@@ -190,11 +190,22 @@ public sealed class FilePreflightTests
     [InlineData("127.0.0.1", "127.0.0.1", "passed$")]
     [InlineData("192.0.2.100", "192.0.2.100", "passed$")]
     [InlineData("192.0.2.11", "192.0.2.21", "lists the real server 192.0.2.21.*--allow stop.$")]
+    [InlineData("172.17.0.1", "172.17.0.1", "lists the real server 172.17.0.1.*--allow stop.$")]
     [InlineData("192.0.2.12", "192.0.2.11", "lists the real server 192.0.2.11.*join.$")]
     public async Task A_condition_stands_only_for_a_nodes_own_server(string ofA, string ofB, string expected)
     {
         ImportOnA(Database("a", ofA), $"{Servers}=own");
         Assert.Matches(expected, await RunAsync(node => Database(node, node == "a" ? ofA : ofB), isStrict: true));
+    }
+
+    [Fact]
+    public async Task Files_with_more_services_than_an_import_takes_answers_are_compared()
+    {
+        var services = string.Concat(Enumerable.Range(1, 1_100).Select(port =>
+            $"virtual_server 192.0.2.100 {port} {{\nprotocol TCP\nlb_kind DR\nreal_server 192.0.2.21 {port} {{\n}}\n}}\n"));
+        ImportFile[] Files(string node) => [Fixtures.File(Path, services + Imports.Vrrp(node == "a" ? 110 : 95, ""))];
+        ImportOnA(Files("a"));
+        Assert.EndsWith("passed", await RunAsync(Files, isStrict: true));
     }
 
     private static ImportFile[] Database(string node, string server, bool unicast = true, string hook = "")
