@@ -71,14 +71,17 @@ public sealed class UnverifiedTlsTests
     }
 
     [Theory]
-    [InlineData(10, "inside a TLS record")]
-    [InlineData(64, "bad record mac")]
+    [InlineData(3, "inside a TLS record")]
+    [InlineData(5, "inside a TLS record")]
+    [InlineData(68, "inside a TLS record")]
+    [InlineData(69, "bad record mac")]
     public async Task A_cut_or_forged_record_is_not_the_end_of_the_body(int sent, string detail)
     {
         var outcome = await AskTlsAsync(Check with { NegateReceive = true }, tls12: false, async (tls, raw) =>
         {
             await tls.WriteAsync("HTTP/1.0 200 OK\r\n\r\nbeginning"u8.ToArray());
-            await raw.WriteAsync((byte[])[23, 3, 3, 0, 64, .. new byte[sent]]);
+            byte[] record = [23, 3, 3, 0, 64, .. new byte[64]];
+            await raw.WriteAsync(record.AsMemory(0, sent));
         });
 
         Assert.False(outcome.Ok);

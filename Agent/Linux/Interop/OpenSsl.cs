@@ -9,8 +9,12 @@ internal static unsafe partial class OpenSsl
     public const int WantRead = 2; // ssl.h SSL_ERROR_WANT_READ
     public const int ZeroReturn = 6; // SSL_ERROR_ZERO_RETURN
     public const int SetServerName = 55; // SSL_CTRL_SET_TLSEXT_HOSTNAME
+    public const ulong NoCleanupAtExit = 0x80000; // crypto.h OPENSSL_INIT_NO_ATEXIT
 
     private const string Crypto = "libcrypto.so.3";
+
+    [LibraryImport(Ssl)]
+    public static partial int OPENSSL_init_ssl(ulong options, nint settings);
 
     [LibraryImport(Ssl)]
     public static partial nint TLS_client_method();
@@ -47,9 +51,6 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Ssl)]
     public static partial int SSL_get_error(Connection ssl, int result);
-
-    [LibraryImport(Ssl)]
-    public static partial nint SSL_rstate_string(Connection ssl);
 
     [LibraryImport(Ssl)]
     public static partial nint SSL_get0_peer_certificate(Connection ssl);

@@ -29,8 +29,6 @@ internal sealed class TlsSession : IDisposable
 
     public static bool IsSupported => Context != 0;
 
-    public bool IsInsideRecord => Marshal.PtrToStringUTF8(SSL_rstate_string(_ssl)) is "RB";
-
     public DateTimeOffset? CertificateEnds
     {
         get
@@ -96,7 +94,8 @@ internal sealed class TlsSession : IDisposable
 
     private static unsafe nint CreateContext()
     {
-        if (!NativeLibrary.TryLoad(Ssl, out _))
+        // A check may still be running when the process exits.
+        if (!NativeLibrary.TryLoad(Ssl, out _) || OPENSSL_init_ssl(NoCleanupAtExit, 0) != 1)
             return 0;
         var context = SSL_CTX_new(TLS_client_method());
         if (context == 0 || SSL_CTX_set_cipher_list(context, Ciphers) != 1)
@@ -106,7 +105,7 @@ internal sealed class TlsSession : IDisposable
         return context;
     }
 
-    /// <summary>Without it, OpenSSL would build the chain and ignore the result. The server must still prove that it has the key.</summary>
+    /// <summary>Otherwise OpenSSL builds the chain and ignores the result. The server must still prove that it has the key.</summary>
     [UnmanagedCallersOnly]
     private static int AcceptChain(nint chain, nint argument) => 1;
 

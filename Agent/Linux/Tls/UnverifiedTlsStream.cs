@@ -9,8 +9,12 @@ namespace ClusterPortal.Agent.Linux.Tls;
 /// </summary>
 public sealed class UnverifiedTlsStream(Stream transport) : Stream
 {
+    private const int HeaderLength = 5;
+
     private readonly TlsSession _session = new();
     private byte[] _records = ArrayPool<byte>.Shared.Rent(8192);
+    private int _headerRead;
+    private int _bodyLeft;
 
     /// <value>False on a host without OpenSSL 3.</value>
     public static bool IsSupported => TlsSession.IsSupported;
@@ -53,7 +57,7 @@ public sealed class UnverifiedTlsStream(Stream transport) : Stream
         while (await ExchangeAsync(cancellationToken));
 
         // Many servers close without close_notify.
-        return _session.IsInsideRecord ? throw new EndOfStreamException("the server closed the connection inside a TLS record") : 0;
+        return _headerRead > 0 ? throw new EndOfStreamException("the server closed the connection inside a TLS record") : 0;
     }
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
@@ -103,6 +107,23 @@ public sealed class UnverifiedTlsStream(Stream transport) : Stream
         var count = await transport.ReadAsync(_records, cancellationToken);
         if (count > 0)
             _session.AddInput(_records.AsSpan(0, count));
+        TrackRecords(_records.AsSpan(0, count));
         return count > 0;
+    }
+
+    /// <summary>OpenSSL does not tell whether it holds a part of a record. A header ends with the body's length (RFC 8446, 5.1).</summary>
+    private void TrackRecords(ReadOnlySpan<byte> bytes)
+    {
+        while (!bytes.IsEmpty)
+        {
+            var taken = _headerRead < HeaderLength ? 1 : Math.Min(_bodyLeft, bytes.Length);
+            if (_headerRead < HeaderLength)
+                (_headerRead, _bodyLeft) = (_headerRead + 1, ((_bodyLeft << 8) | bytes[0]) & ushort.MaxValue);
+            else
+                _bodyLeft -= taken;
+            if (_headerRead == HeaderLength && _bodyLeft == 0)
+                _headerRead = 0;
+            bytes = bytes[taken..];
+        }
     }
 }
