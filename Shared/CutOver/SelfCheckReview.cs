@@ -19,9 +19,11 @@ internal sealed class SelfCheckReview
         {
             foreach (var one in same.Where(one => !IsOwn(one)))
             {
-                if (holders.Contains(one.Server))
+                // Each node may have a repeated address, as on docker0. But if their own are unknown, it is far more likely one of those.
+                var isRepeated = same.Count(other => other.Server.Equals(one.Server)) > 1;
+                if (holders.Contains(one.Server) || (isRepeated && holders.Count == 0))
                     Obstacles.Add(Describe(one));
-                else if (same.Any(IsOwn) || same.Count(other => other.Server.Equals(one.Server)) > 1)
+                else if (same.Any(IsOwn) || isRepeated)
                     Objections.Add(Describe(one));
             }
         }
