@@ -39,6 +39,15 @@ public sealed class ManualTests
         Assert.DoesNotContain(page.Links, link => link.TextContent.Contains("alerts.yml", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Prompts_stand_out_from_output_and_here_documents()
+    {
+        var blocks = new HtmlParser().ParseDocument(ManualArticle.Find("guides/pair")!.Html).QuerySelectorAll("pre");
+
+        Assert.Equal(["lb1,lb2#", "lb1,lb2#", "lb1,lb2#"], blocks[0].QuerySelectorAll(".prompt").Select(prompt => prompt.TextContent));
+        Assert.Contains("lb1,lb2# cat >> /etc/haproxy/haproxy.cfg <<EOF\nfrontend web", blocks[0].TextContent, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("../Server/Program.cs")]
     [InlineData("/etc/passwd")]

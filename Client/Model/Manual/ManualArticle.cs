@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 using Markdig;
 using Markdig.Extensions.AutoIdentifiers;
 using Markdig.Extensions.Tables;
@@ -10,7 +11,7 @@ namespace ClusterPortal.Client.Model.Manual;
 
 /// <summary>A page of the manual as HTML, with links that work inside the dashboard.</summary>
 /// <param name="Language">Of the text, which need not be the dashboard's.</param>
-public sealed record ManualArticle(string Title, string Language, string Html)
+public sealed partial record ManualArticle(string Title, string Language, string Html)
 {
     private static readonly MarkdownPipeline Pipeline =
         new MarkdownPipelineBuilder().UsePipeTables().UseAutoIdentifiers(AutoIdentifierOptions.GitHub).Build();
@@ -41,8 +42,13 @@ public sealed record ManualArticle(string Title, string Language, string Html)
             block.GetAttributes().AddProperty("tabindex", "0");
         var language = file.Contains("/zh-Hans/", StringComparison.Ordinal) ? "zh-Hans" : "en";
         var passages = ManualPassage.Split(document).ToList();
-        return new(passages[0].Title, language, document.ToHtml(Pipeline)) { Passages = passages };
+        var html = Prompt().Replace(document.ToHtml(Pipeline), "<b class=\"prompt\">$0</b>");
+        return new(passages[0].Title, language, html) { Passages = passages };
     }
+
+    /// <summary>The hosts before a guide's command, as in <c>lb1,lb2#</c>. Nothing else tells a command from its output.</summary>
+    [GeneratedRegex(@"(?<=^|<pre><code[^>]*>)[a-z][a-z0-9,-]*#(?= )", RegexOptions.Multiline, 10_000)]
+    private static partial Regex Prompt();
 
     /// <summary>A link to source code has no target in the portal, so only its text stays.</summary>
     private static void Redirect(LinkInline link, string from)
