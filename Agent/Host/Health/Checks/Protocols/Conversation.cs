@@ -1,12 +1,7 @@
 using System.Buffers;
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using ClusterPortal.Agent.Linux.Tls;
-using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Health.Checks.Protocols;
 
@@ -26,7 +21,7 @@ internal sealed class Conversation : IAsyncDisposable
     private readonly Socket _socket;
     private Stream _stream = Stream.Null;
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(8192);
-    private X509Certificate?[] _certificates = [];
+    private TlsSession? _tls;
     private int _start;
     private int _end;
     private int _received;
@@ -76,59 +71,9 @@ internal sealed class Conversation : IAsyncDisposable
     {
         // What came before the handshake was not protected, and must not be taken for an answer that was (RFC 3207, 6).
         _start = _end;
-        var host = _attempt.Check.VirtualHost ?? _attempt.Target.Server.Address.ToString();
-        return !_attempt.Check.VerifyCertificate && UnverifiedTlsStream.IsSupported
-            ? StartUnverifiedAsync(host)
-            : StartSslStreamAsync(host);
-    }
-
-    private async Task StartUnverifiedAsync(string host)
-    {
-        var tls = new UnverifiedTlsStream(_stream);
-        _stream = tls;
-        try
-        {
-            _attempt.CertificateEnds = await tls.HandshakeAsync(host, _attempt.Deadline) ? tls.CertificateEnds : throw Closed();
-        }
-        catch (AuthenticationException e)
-        {
-            throw new CheckFailedException(HandshakeFailed(e));
-        }
-    }
-
-    private async Task StartSslStreamAsync(string host)
-    {
-        Sentence? trouble = null;
-        var verifies = _attempt.Check.VerifyCertificate;
-        SystemTrust.Refresh();
-        var tls = new SslStream(_stream);
-        _stream = tls;
-        try
-        {
-            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
-            {
-                TargetHost = host,
-                CertificateChainPolicy = new X509ChainPolicy
-                {
-                    DisableCertificateDownloads = true, // that would not keep to the check's time
-                    RevocationMode = X509RevocationMode.NoCheck,
-                    // Each handshake sorts all trusted CAs anew, so a check that accepts any certificate gets none.
-                    TrustMode = verifies ? X509ChainTrustMode.System : X509ChainTrustMode.CustomRootTrust,
-                },
-                RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                {
-                    _attempt.CertificateEnds = (certificate as X509Certificate2)?.NotAfter.ToUniversalTime();
-                    _certificates =
-                        [certificate, .. chain?.ChainElements.Select(e => e.Certificate) ?? [], .. chain?.ChainPolicy.ExtraStore ?? []];
-                    trouble = errors == SslPolicyErrors.None || !verifies ? null : Describe(errors, chain);
-                    return trouble is null;
-                },
-            }, _attempt.Deadline);
-        }
-        catch (AuthenticationException e)
-        {
-            throw new CheckFailedException(trouble ?? HandshakeFailed(e));
-        }
+        _tls = new TlsSession(_attempt, _stream);
+        _stream = _tls.Stream;
+        return _tls.HandshakeAsync();
     }
 
     public ValueTask SendAsync(ReadOnlyMemory<byte> bytes) => _stream.WriteAsync(bytes, _attempt.Deadline);
@@ -208,9 +153,7 @@ internal sealed class Conversation : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stream.DisposeAsync();
-        // The collector does not see their native memory, so their finalizers would come late.
-        foreach (var certificate in _certificates)
-            certificate?.Dispose();
+        _tls?.Dispose();
         ArrayPool<byte>.Shared.Return(_buffer);
         _buffer = [];
     }
@@ -232,14 +175,4 @@ internal sealed class Conversation : IAsyncDisposable
     public static CheckFailedException LineTooLong() => new($"a line of more than {LongestLine} bytes");
 
     public static CheckFailedException Closed() => new($"the server closed the connection");
-
-    private static Sentence HandshakeFailed(AuthenticationException e) => $"TLS handshake failed: {e.GetBaseException().Message}";
-
-    private static Sentence Describe(SslPolicyErrors errors, X509Chain? chain) => errors switch
-    {
-        SslPolicyErrors.RemoteCertificateNameMismatch => (Sentence)$"the certificate is for another name",
-        SslPolicyErrors.RemoteCertificateNotAvailable => $"no certificate",
-        _ when chain?.ChainStatus.Any(s => s.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true => $"the certificate has expired or is not valid yet",
-        _ => $"the certificate is not trusted: {string.Join(", ", chain?.ChainStatus.Select(s => s.Status.ToString()) ?? [])}",
-    };
 }
