@@ -56,7 +56,7 @@ public static partial class DefaultClientChecks
         Conditions(group).FirstOrDefault(one => IsOwn(one.Address, topology)) is { } condition
             && ClientCheck.VipOf(group, address: null) is { }
             ? CheckOf(condition)
-            : PortOf(group) is { } port ? Connect with { Port = port } : null;
+            : PortOf(group, topology) is { } port ? Connect with { Port = port } : null;
 
     private static HealthCheck CheckOf(PortCondition condition)
     {
@@ -84,17 +84,30 @@ public static partial class DefaultClientChecks
     private static bool IsTolerant(int port) => port is > 0 and <= ushort.MaxValue and not (22 or 3306);
 
     /// <summary>Of several VIPs, the topology does not say which has the port.</summary>
-    private static int? PortOf(Group group) => group.Resources.Count(resource => resource is IpResource) != 1 ? null
+    private static int? PortOf(Group group, ClusterTopology topology) =>
+        group.Resources.Count(resource => resource is IpResource) != 1 ? null
         : group.Resources.OfType<OcfResource>().Select(PortOf).Concat(GroupConditions.Of(group).OfType<ScriptCondition>().Select(PortOf))
+            .Concat(FollowedServers(group, topology).Select(PortOf))
             .Select(text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : (int?)null)
             .FirstOrDefault(port => port is not null);
+
+    /// <summary>Servers in other groups: the clone behind a primary, and what a VIP with no server of its own is colocated with.</summary>
+    private static IEnumerable<OcfResource> FollowedServers(Group group, ClusterTopology topology)
+    {
+        var isLone = group.Resources.All(resource => resource is IpResource or RouteResource);
+        var colocated = group.Constraints.Where(constraint => isLone && constraint.Kind == ConstraintKind.With)
+            .SelectMany(constraint => topology.Groups.Where(one => one.Name == constraint.Group)).SelectMany(one => one.Resources);
+        return group.Resources.OfType<PrimaryResource>().Concat(colocated).Select(resource => resource is PrimaryResource primary
+            ? topology.Groups.SelectMany(one => one.Resources).FirstOrDefault(clone => clone.Name == primary.Of)
+            : resource).OfType<OcfResource>();
+    }
 
     /// <summary>The defaults are those of the agents' scripts.</summary>
     private static string? PortOf(OcfResource resource) => resource.Type switch
     {
         "apache" or "nginx" => resource.Parameters.GetValueOrDefault("port")
             ?? LocalPort(resource.Parameters.GetValueOrDefault("statusurl", "")) ?? "80",
-        "pgsql" => resource.Parameters.GetValueOrDefault("pgport", "5432"),
+        "pgsql" or "pgsqlms" => resource.Parameters.GetValueOrDefault("pgport", "5432"),
         "redis" => resource.Parameters.GetValueOrDefault("port", "6379"),
         _ => null,
     };
