@@ -91,7 +91,8 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
                 "/answers/" + k, "answer-unused", $"These files need no answer to {k}, so the answer has no effect.", "warning")),
     ];
 
-    private string? Given(string key) => Request.Answers.GetValueOrDefault(key)?.Trim() is { Length: > 0 } answer ? answer : null;
+    /// <summary>An answer, without asking its question.</summary>
+    public string? Given(string key) => Request.Answers.GetValueOrDefault(key)?.Trim() is { Length: > 0 } answer ? answer : null;
 
     private string? Wrong(string key, Sentence message)
     {

@@ -86,7 +86,7 @@ internal sealed class KeepalivedSelfChecks(
     }
 
     private string? AddressOf(string node) => members.Nodes.Find(known => known.Name == node)?.Address
-        ?? context.AddressOf(context.Request.Answers.GetValueOrDefault("name." + node)?.Trim() ?? node);
+        ?? context.AddressOf(context.Given("name." + node) ?? node);
 
     private static RealServer ServerOf(ImportedService service) => service.Servers.GetAt(0).Value.Server;
 

@@ -96,7 +96,7 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
             return null;
         string[] own = mayBeOwn ? [KeepalivedSelfChecks.Own] : [];
         var answer = context.Ask(key, ImportQuestionKind.Choice, $"Which node's real servers should {first.Shown} have?",
-            required: differs && assumed is null, assumed, [.. nodes.Select(node => node.Node), All, .. own]) ?? assumed;
+            required: differs && assumed is null, assumed, [.. nodes.Select(node => ChoiceOf(node.Node, key)), All, .. own]) ?? assumed;
         if (mayBeOwn && answer is not KeepalivedSelfChecks.Own)
         {
             first.Line.Warning(1, $"If each node lists only itself, a shared table sends clients to a dead or second server. "
@@ -106,6 +106,10 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
         return answer;
     }
 
+    /// <summary>A node is offered by its host name. The name that the import guessed remains a valid answer.</summary>
+    private string ChoiceOf(string node, string key) =>
+        files.Exists(file => file.Node == context.Given(key)) ? node : context.Given("name." + node) ?? node;
+
     private static List<ImportedService> Differing(List<(string Node, ImportedService Service)> nodes)
     {
         var first = nodes[0].Service.Servers;
@@ -113,7 +117,7 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
             .Where(s => s.Servers.Count != first.Count || !s.Servers.Keys.All(first.ContainsKey))];
     }
 
-    private static ImportedService Servers(List<(string Node, ImportedService Service)> nodes, string? answer)
+    private ImportedService Servers(List<(string Node, ImportedService Service)> nodes, string? answer)
     {
         var (first, differing) = (nodes[0].Service, Differing(nodes));
         var key = KeyOf(first.Key);
@@ -128,7 +132,7 @@ internal sealed class KeepalivedServiceMerge(ImportContext context, List<Keepali
 
         if (answer == All)
             differing.ForEach(other => AddServers(first, other));
-        return nodes.Find(node => node.Node == answer).Service ?? first;
+        return nodes.Find(node => ChoiceOf(node.Node, key) == answer).Service ?? first;
 
         static SourceLine Odd(ImportedService of, ImportedService other) =>
             of.Servers.FirstOrDefault(server => !other.Servers.ContainsKey(server.Key)).Value.Line ?? of.Line;

@@ -86,6 +86,16 @@ public sealed class ImportedPairTests(ITestOutputHelper output) : IDisposable
         Assert.DoesNotContain("too small", Agent(1, init + " --answer priority.b.web=100"));
     }
 
+    [RootFact]
+    public void An_answer_may_name_this_host()
+    {
+        File.WriteAllText(_pair.PathOf("keepalived.conf"), "vrrp_instance web {\ninterface eth0\nvirtual_router_id 7\n"
+            + "virtual_ipaddress {\n10.88.0.50/24\n}\n}\n"
+            + "virtual_server 10.88.0.50 3306 {\nprotocol TCP\nlb_kind DR\nreal_server 10.88.0.1 3306 {\nTCP_CHECK {\n}\n}\n}\n");
+        Agent(1, $"init --node a --import {_pair.PathOf("keepalived.conf")} --peer b=10.88.0.2 --answer servers.tcp-10.88.0.50-3306=a");
+        Assert.Contains("realServers:", Agent(1, "export"));
+    }
+
     public void Dispose() => _pair.Dispose();
 
     private void AssertTakenOver()

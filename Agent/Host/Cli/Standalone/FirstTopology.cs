@@ -84,7 +84,7 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
         {
             ["nodes", "others"] => string.Join(',', Hosts.Skip(1).Select(host => host.Name)),
             ["address", _] when !answers.ContainsValue(Hosts[0].Address.ToString()) => Hosts[0].Address.ToString(),
-            ["name", _] when !answers.ContainsValue(node) => node,
+            ["name", _] when !answers.Any(one => one.Value == node && one.Key.Split('.')[0] is "name" or "nodes") => node,
             ["priority", var subject] => InterimPriority(subject, report.Topology, isObserving),
             _ => null,
         };

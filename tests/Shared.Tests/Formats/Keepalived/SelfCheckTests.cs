@@ -43,6 +43,17 @@ public class SelfCheckTests
     }
 
     [Theory]
+    [InlineData("lb2")]
+    [InlineData("db2")]
+    public void A_renamed_node_can_be_chosen_by_either_name(string answer)
+    {
+        var request = Request(File(11, Kill), File(12, Kill));
+        Assert.Equal(["lb1", "db2", "all", "own"], request.Answered(("name.lb2", "db2")).Questions.Single(q => q.Key == Key).Choices);
+        var service = Assert.Single(request.Answered(("name.lb2", "db2"), (Key, answer)).Created().VirtualServices);
+        Assert.Equal("192.0.2.12", Assert.Single(service.RealServers).Address);
+    }
+
+    [Theory]
     [InlineData("MISC_CHECK {;misc_path /opt/check;misc_dynamic;}")]
     [InlineData("PING_CHECK {;}")]
     [InlineData("")]
