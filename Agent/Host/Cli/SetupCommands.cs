@@ -36,7 +36,7 @@ internal sealed class SetupCommands
         var file = new Option<string?>("--file", "-f") { Description = "A topology in YAML or JSON, instead of the other flags." };
         var import = new Option<string[]>("--import")
         {
-            Description = "This host's keepalived.conf, or its folder, instead of --vip.",
+            Description = "A file or folder of keepalived or Pacemaker, instead of --vip.",
             HelpName = "path",
         };
         var answer = new Option<string[]>("--answer") { Description = "A value that the import lacks.", HelpName = "key=value" };
