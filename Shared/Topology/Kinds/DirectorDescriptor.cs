@@ -12,7 +12,8 @@ internal sealed class DirectorDescriptor : ResourceDescriptor<DirectorResource>
             "How to treat manual changes to the IPVS table. repair: revert them. adopt: keep them. "
             + "ignore: keep and report them. Default: repair.",
         ["DirectorResource.conntrack"] =
-            "Sets net.ipv4.vs.conntrack, which stateful firewall and NAT rules need. It costs throughput. Default: unchanged.",
+            "Sets net.ipv4.vs.conntrack, which SNAT needs. Use it only with masq: behind a stateful firewall it stops gate and ipip. "
+            + "Default: unchanged.",
         ["SyncDaemon.interface"] = "The interface that carries the synchronisation messages.",
         ["SyncDaemon.syncId"] = "Separates clusters on one network: 0 to 255.",
         ["SyncDaemon.maxLength"] = "The size of one message in bytes. 0: derived from the interface's MTU.",
