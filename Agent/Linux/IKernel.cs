@@ -196,6 +196,14 @@ public interface IIpvs
 
     void SetTimeouts(IpvsTimeouts timeouts);
 
+    /// <summary>ip_vs_ftp follows FTP's data connections on port 21. A simulated table needs no helper.</summary>
+    bool HasFtpHelper => true;
+
+    /// <summary>Tries to load ip_vs_ftp, which the kernel never does by itself. <see cref="HasFtpHelper"/> tells the result.</summary>
+    void LoadFtpHelper()
+    {
+    }
+
     /// <summary>At most one master and one backup.</summary>
     IReadOnlyList<IpvsSyncDaemon> SyncDaemons();
 

@@ -14,6 +14,9 @@ internal static class NodeSettings
     public static IEnumerable<FileDifference> Differences(ClusterTopology imported, string node, ClusterTopology topology, string on)
     {
         var (files, declared) = (Local(imported, node), Local(topology, on));
+        // Imports before 0.6.0 left the timeouts out, and their topologies must still match the files.
+        if (IdleTimeouts.Of(topology) == IdleTimeouts.None)
+            files = files with { Groups = [.. files.Groups.Select(WithoutTimeouts)] };
         declared = declared with
         {
             Groups = [.. declared.Groups.Select(group => NamedAsIn(files, group))],
@@ -39,6 +42,11 @@ internal static class NodeSettings
     public static string Text(NodeCondition condition) => JsonSerializer.Serialize(condition, ContractJson.Default.NodeCondition);
 
     public static string Text(NotifyHook hook) => JsonSerializer.Serialize(hook, ContractJson.Default.NotifyHook);
+
+    private static Group WithoutTimeouts(Group group) => group with
+    {
+        Resources = [.. group.Resources.Select(r => r is DirectorResource director ? director with { Timeouts = null } : r)],
+    };
 
     private static IEnumerable<string> Vips(Group group) => group.Resources.OfType<IpResource>().Select(vip => vip.Address);
 

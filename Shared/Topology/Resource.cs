@@ -127,6 +127,8 @@ public sealed record DirectorResource : Resource
     /// <value>net.ipv4.vs.conntrack of the directors; null: left as it is.</value>
     public bool? Conntrack { get; init; }
 
+    public IdleTimeouts? Timeouts { get; init; }
+
     [JsonIgnore]
     public override string Identity => "director " + Name;
 

@@ -76,7 +76,7 @@ public sealed partial class Director : IAsyncDisposable
         _memory = memory;
         _maglev = new MaglevTables(_ipvs, kernel.Settings, memory);
         _keeper = new TableKeeper(_ipvs, table, () => LeaseClock.Now) { Wrote = _maglev.Wrote };
-        _forwarding = new ForwardingKeeper(kernel, memory);
+        _forwarding = new ForwardingKeeper(kernel, memory, _ipvs);
         _daemons = new SyncDaemons(_ipvs, memory.Notes.SyncDaemons);
         _transitions = new Transitions(memory.Notes);
         _tell = new DirectorEvents(events);

@@ -18,6 +18,9 @@ public sealed record DirectorNotes
     /// <value>Settings by name, with their values from before.</value>
     public SortedDictionary<string, string> Settings { get; init; } = new(StringComparer.Ordinal);
 
+    /// <value>The idle timeouts that were set, by name. With <c>init</c>, an older agent's file would leave this null.</value>
+    public SortedDictionary<string, HeldTimeout> Timeouts { get; set; } = new(StringComparer.Ordinal);
+
     /// <value>Addresses that were added: <c>192.0.2.1 lo</c>.</value>
     public SortedSet<string> Addresses { get; init; } = new(StringComparer.Ordinal);
 
@@ -39,6 +42,10 @@ public sealed record DirectorNotes
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ExpiryPaused { get; set; }
 }
+
+/// <param name="Before">The seconds that a timeout had before the agent set it.</param>
+/// <param name="Declared">The seconds that it was last given; null while it is being restored.</param>
+public sealed record HeldTimeout(uint Before, int? Declared);
 
 /// <summary>A default route as it was.</summary>
 public sealed record FormerRoute(string? Gateway, string? Interface);

@@ -17,14 +17,17 @@ public sealed record ForwardingFindings(IReadOnlyList<Sentence> Drift, IReadOnly
 /// Sets what the plan names, keeps it so, and gives back what was there before once the plan no longer names it. A virtual address goes to such
 /// a device only while the kernel is known to keep silent about it, and leaves when that cannot be had. For one thread.
 /// </summary>
-public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
+/// <param name="table">The director's table, if that may be a simulated one. The kernel's by default.</param>
+public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory, IIpvs? table = null)
 {
     private const string ArpIgnore = "net/ipv4/conf/all/arp_ignore";
 
     private readonly List<Sentence> _drift = [];
     private readonly List<Sentence> _trouble = [];
     private readonly DefaultRoutes _gateways = new(kernel.Routes, memory);
+    private readonly IIpvs _ipvs = table ?? kernel.Ipvs;
     private IReadOnlyList<string> _dormant = [];
+    private bool _ftpHelperFailed;
 
     internal SysctlFiles Configured { get; init; } = new();
 
@@ -58,7 +61,25 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
             Try(() => KeepAddress(address, there.Contains(Word(address))));
         foreach (var gateway in plan.Gateways)
             Try(() => _drift.AddRange(_gateways.Keep(gateway)));
+        Try(() => _drift.AddRange(new TimeoutKeeper(_ipvs, memory).Keep(plan.Timeouts)));
+        KeepFtpHelper(plan.NeedsFtpHelper);
         return new ForwardingFindings([.. _drift], [.. _trouble]);
+    }
+
+    /// <summary>The helper is never unloaded, because open connections use it. After a failure, modprobe is left to the user.</summary>
+    private void KeepFtpHelper(bool needed)
+    {
+        if (!needed || !_ipvs.Available || _ipvs.HasFtpHelper)
+        {
+            _ftpHelperFailed = false;
+            return;
+        }
+
+        if (!_ftpHelperFailed)
+            _ipvs.LoadFtpHelper();
+        _ftpHelperFailed = !_ipvs.HasFtpHelper;
+        if (_ftpHelperFailed)
+            _trouble.Add(IpvsSupport.NoFtpHelper);
     }
 
     private static string Word(InterfaceAddress address) => $"{address.Address} {address.Interface}";

@@ -36,6 +36,11 @@ public sealed record ForwardingPlan
     /// <value>Where the default routes lead, one for each address family that needs it.</value>
     public IReadOnlyList<IPAddress> Gateways { get; init; } = [];
 
+    internal IdleTimeouts Timeouts { get; init; } = IdleTimeouts.None;
+
+    /// <value>A service needs ip_vs_ftp, which the kernel attaches to masqueraded connections to TCP port 21.</value>
+    internal bool NeedsFtpHelper { get; init; }
+
     /// <param name="directs">This node is a director.</param>
     /// <param name="own">Addresses of this node.</param>
     /// <param name="interfaceFor">The interface whose network holds an address.</param>
@@ -88,8 +93,15 @@ public sealed record ForwardingPlan
             Tunnels = [.. tunnels],
             Dormant = [.. tunnels.Select(end => end.Device).Where(d => silent.Any(a => a.Interface == d && routed.Contains(a.Address)))],
             Gateways = [.. gateways.Values],
+            Timeouts = directs ? IdleTimeouts.Of(services.All.Select(declared => declared.Director)) : IdleTimeouts.None,
+            NeedsFtpHelper = directs && services.All.Any(declared => IsMasqueradedFtp(declared.Service)),
         };
     }
+
+    private static bool IsMasqueradedFtp(VirtualService service) =>
+        service is { Protocol: IpvsProtocol.Tcp, Port: 21 }
+        && (service.RealServers.Any(server => server.Forwarding is ForwardingMethod.Masq)
+            || service.Fallback?.Forwarding is ForwardingMethod.Masq);
 
     /// <summary>
     /// Answers of masquerading have to leave through the director. Which one that is changes, so only an address of the group can be the gateway,

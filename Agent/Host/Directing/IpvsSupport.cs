@@ -10,6 +10,9 @@ public static class IpvsSupport
     public static Sentence Missing { get; } =
         $"the kernel has no ip_vs, so this node cannot be a director: run modprobe ip_vs, and list ip_vs in /etc/modules-load.d";
 
+    public static Sentence NoFtpHelper { get; } =
+        $"FTP transfers fail, because the agent could not load ip_vs_ftp for port 21: run modprobe ip_vs_ftp, in a container on its host";
+
     public static Sentence Simulated { get; } =
         $"nothing is balanced: the kernel has no ip_vs, and CLUSTERPORTAL_SIMULATE_IPVS=1 keeps the table in memory";
 

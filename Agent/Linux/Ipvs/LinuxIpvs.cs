@@ -13,6 +13,9 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
     /// <summary>Of the thread's namespace: /proc/net is that of the process.</summary>
     internal const string ConnectionsFile = "/proc/thread-self/net/ip_vs_conn";
 
+    /// <summary>Protocol, port, number of users and name of each helper (ip_vs_app.c).</summary>
+    private const string HelpersFile = "/proc/thread-self/net/ip_vs_app";
+
     private readonly NetlinkClient _generic = new(NetlinkConstants.Generic, capacity: 64 * 1024);
     private ushort? _family;
 
@@ -70,6 +73,11 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
         ArgumentNullException.ThrowIfNull(timeouts);
         Change((request, family, sequence) => IpvsRequest.WriteTimeouts(request, family, sequence, timeouts), "set the timeouts of IPVS");
     }
+
+    public bool HasFtpHelper => File.Exists(HelpersFile) && File.ReadLines(HelpersFile)
+        .Any(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["TCP", "21", _, "ftp"]);
+
+    public void LoadFtpHelper() => KernelModules.TryLoad("ip_vs_ftp");
 
     public IReadOnlyList<IpvsSyncDaemon> SyncDaemons() => Dump(IpvsConstants.GetDaemon, ReadDaemon, "list the sync daemons");
 

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using ClusterPortal.Agent.Linux.Interop;
 using ClusterPortal.Agent.Linux.Netlink;
 
@@ -15,8 +13,6 @@ internal static class FouPorts
     private const ushort Family = 2; // FOU_ATTR_AF
     private const ushort Type = 4; // FOU_ATTR_TYPE
     private const byte Gue = 2; // FOU_ENCAP_GUE
-
-    private static readonly TimeSpan LoadTime = TimeSpan.FromSeconds(10);
 
     private sealed record OpenPort(ushort Number);
 
@@ -49,16 +45,7 @@ internal static class FouPorts
     /// <summary>Other modules are loaded when their family is asked for; fou has not told the kernel its name (no MODULE_ALIAS_GENL_FAMILY).</summary>
     private static ushort? Load(NetlinkClient generic)
     {
-        try
-        {
-            using var modprobe = Process.Start(new ProcessStartInfo("modprobe", ["fou"]) { UseShellExecute = false });
-            modprobe?.WaitForExit(LoadTime);
-        }
-        catch (Win32Exception)
-        {
-            // There is no modprobe here.
-        }
-
+        KernelModules.TryLoad("fou");
         return GenericNetlink.Find(generic, "fou");
     }
 

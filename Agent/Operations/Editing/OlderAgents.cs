@@ -11,7 +11,8 @@ public static class OlderAgents
 {
     private const int FirstLimit = 64;
 
-    private static readonly Version Third = new(0, 3);
+    private static readonly Version Third = new(0, 3, 0);
+    private static readonly Version Sixth = new(0, 6, 0);
 
     /// <summary>Why the cluster may not take this change yet; null: it may.</summary>
     public static PortalError? Refusal(ClusterTopology before, ClusterTopology after, ClusterStatus status)
@@ -19,8 +20,17 @@ public static class OlderAgents
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(after);
         ArgumentNullException.ThrowIfNull(status);
-        return TooManyGroups(before, after, status) ?? Unreadable(before, after, status) ?? TooNew(before, after, status)
-            ?? NewInFourth(before, after, status);
+        return TooManyGroups(before, after, status)
+            ?? Unreadable(before, after, status)
+            ?? TooNew(before, after, status, Third, NewInThird)
+            ?? NewInFourth(before, after, status)
+            ?? TooNew(before, after, status, Sixth, NewInSixth);
+    }
+
+    private static IEnumerable<string> NewInSixth(ClusterTopology topology)
+    {
+        if (topology.Groups.SelectMany(group => group.Resources).Any(resource => resource is DirectorResource { Timeouts: not null }))
+            yield return "timeouts";
     }
 
     private static PortalError? NewInFourth(ClusterTopology before, ClusterTopology after, ClusterStatus status)
@@ -49,16 +59,18 @@ public static class OlderAgents
         }
     }
 
-    private static PortalError? TooNew(ClusterTopology before, ClusterTopology after, ClusterStatus status)
+    /// <param name="fieldsOf">Names the fields of a topology that came with the release.</param>
+    private static PortalError? TooNew(ClusterTopology before, ClusterTopology after, ClusterStatus status, Version release,
+        Func<ClusterTopology, IEnumerable<string>> fieldsOf)
     {
-        var older = status.Nodes.Where(n => n.Enrolled && Version.TryParse(n.Report?.AgentVersion, out var its) && its < Third)
+        var older = status.Nodes.Where(n => n.Enrolled && Version.TryParse(n.Report?.AgentVersion, out var its) && its < release)
             .Select(n => n.Name).ToList();
-        var added = older.Count == 0 ? "" : string.Join(", ", NewerFields(after).Except(NewerFields(before), StringComparer.Ordinal));
-        return added.Length == 0 ? null
-            : PortalError.Of(Codes.Conflict, $"Agents older than 0.3.0 cannot read {added}. Upgrade {string.Join(", ", older)} first.");
+        var added = older.Count == 0 ? "" : string.Join(", ", fieldsOf(after).Except(fieldsOf(before), StringComparer.Ordinal));
+        return added.Length == 0 ? null : PortalError.Of(Codes.Conflict,
+            $"Agents older than {release.ToString()} cannot read {added}. Upgrade {string.Join(", ", older)} first.");
     }
 
-    private static IEnumerable<string> NewerFields(ClusterTopology topology)
+    private static IEnumerable<string> NewInThird(ClusterTopology topology)
     {
         var vips = topology.Groups.SelectMany(group => group.Resources.OfType<IpResource>()).ToList();
         (string Name, bool IsSet)[] fields =

@@ -20,6 +20,8 @@ internal sealed class ImportedCluster
     /// <value>Lines that ask for it. Their outcome depends on whether any file brings a director.</value>
     public List<(SourceLine Line, SyncDaemon Daemon)> DaemonLines { get; } = [];
 
+    public List<TimeoutLine> Timeouts { get; } = [];
+
     public IEnumerable<string> Mail { get; set; } = [];
 
     public List<ImportNote> Notes { get; } = [];

@@ -20,6 +20,9 @@ internal static class IpvsadmExport
                 file.Line($"{line}{(destination.UpperThreshold > 0 ? $" -x {destination.UpperThreshold}" : "")}{(destination.LowerThreshold > 0 ? $" -y {destination.LowerThreshold}" : "")}");
         }
 
+        var timeouts = IdleTimeouts.Of(topology);
+        if (timeouts != IdleTimeouts.None)
+            file.Line("--set " + string.Join(' ', timeouts.Each().Select(timeout => timeout.Seconds ?? 0)));
         file.Unsaid($"Health checks, and what happens when one fails: a dead server stays in the table.");
         file.UnsaidWhen(topology.VirtualServices.Any(s => s.Fallback is not null), $"Fallback servers.");
         file.UnsaidWhen(topology.Groups.SelectMany(g => g.Resources).OfType<DirectorResource>().Any(d => d.SyncDaemon is not null), $"The synchronisation daemon: ipvsadm --start-daemon starts it.");

@@ -15,6 +15,8 @@ internal sealed class IpvsadmReader
 
     public SyncDaemon? Daemon { get; private set; }
 
+    public List<TimeoutLine> Timeouts { get; } = [];
+
     public IReadOnlyList<ImportedService> Services => [.. _services.Values];
 
     public static IpvsadmReader Read(IEnumerable<SourceFile> sources, Func<string, string?> resolve)
@@ -76,8 +78,7 @@ internal sealed class IpvsadmReader
                 line.Ignored(NotTaken(command.Option));
                 break;
             case IpvsadmVerb.SetTimeouts:
-                line.Warning(1,
-                    $"The timeouts of the connection table are not imported. Keep this command in the directors' boot scripts.");
+                Timeouts.Add(TimeoutLine.Of(line, command.Timeouts!.Tcp, command.Timeouts.TcpFin, command.Timeouts.Udp));
                 break;
             default:
                 line.Ignored(NotTaken(command.Option));

@@ -22,6 +22,7 @@ internal static class KeepalivedCluster
             KeepalivedLostFailover.WarnOfWeights(group, builder.GroupOf.First(instance => instance.Value == group.Name).Key.Line);
         var cluster = new ImportedCluster { Members = members, Mail = files.SelectMany(file => file.Globals.Mail) };
         cluster.Services.AddRange(services);
+        cluster.Timeouts.AddRange(files.SelectMany(file => file.Globals.Timeouts));
         var (daemon, synced) = Daemon(files, interfaces, cluster);
         Direct(context, cluster.Services, groups, synced is null ? null : builder.GroupOf[synced]);
         // The first group's setting becomes the cluster's, unless it has a delay, which only a group's own can carry here.

@@ -62,7 +62,6 @@ internal static class KeepalivedDirectives
             "static_ipaddress static_routes static_rules track_group"),
         ($"The agent runs in the network namespace and VRF that it is started in. Set that in its systemd unit.",
             "net_namespace net_namespace_ipvs vrf"),
-        ($"The agent does not set IPVS timeouts. Run ipvsadm --set at boot.", "lvs_timeouts"),
         ($"The agent sends gratuitous ARP after a move or a link change, and every 20 s.",
             "vrrp_garp_master_refresh garp_master_refresh vrrp_garp_extra_if garp_extra_if"),
         ($"Only IPv4 VIPs on the interface of use_vmac get a virtual MAC. Others use their owner's MAC address.",

@@ -52,6 +52,9 @@ internal static class KeepalivedExport
                 .Select(o => string.Create(CultureInfo.InvariantCulture, $" {o.Name} {o.Value}"))));
         }
 
+        var timeouts = IdleTimeouts.Of(topology).Each().Where(timeout => timeout.Seconds is not null).ToList();
+        if (timeouts.Count > 0)
+            file.Line("    lvs_timeouts " + string.Join(' ', timeouts.Select(timeout => $"{timeout.Word} {timeout.Seconds}")));
         file.Line("}");
     }
 

@@ -6,7 +6,8 @@ namespace ClusterPortal.Shared.Formats.Keepalived;
 /// <summary>The global_defs of one node.</summary>
 internal sealed class KeepalivedGlobals
 {
-    private static readonly string[] Taken = ["router_id", "notification_email", "script_user", "lvs_sync_daemon", "vrrp_version"];
+    private static readonly string[] Taken =
+        ["router_id", "notification_email", "script_user", "lvs_sync_daemon", "lvs_timeouts", "vrrp_version"];
 
     private readonly List<Statement> _recipients = [];
 
@@ -29,6 +30,8 @@ internal sealed class KeepalivedGlobals
 
     /// <value>The line that starts the sync daemon, and the instance that it stands in if it has the old form.</value>
     public (Statement Statement, string? Instance)? Daemon { get; set; }
+
+    public List<TimeoutLine> Timeouts { get; } = [];
 
     public void Read(Statement block)
     {
@@ -101,6 +104,9 @@ internal sealed class KeepalivedGlobals
             case "lvs_sync_daemon" when KeepalivedValues.IsInterface(statement.Value):
                 Daemon ??= (statement, null);
                 return true;
+            case "lvs_timeouts":
+                Timeouts.Add(ReadTimeouts(statement));
+                return true;
             case "vrrp_version":
                 Version = statement.Number(2, 3) ?? Version;
                 return true;
@@ -115,6 +121,25 @@ internal sealed class KeepalivedGlobals
                 return true;
             default:
                 return false;
+        }
+    }
+
+    /// <summary><c>lvs_timeouts [tcp N] [tcpfin N] [udp N]</c>. keepalived skips an invalid value, and takes the others.</summary>
+    private static TimeoutLine ReadTimeouts(Statement statement)
+    {
+        const int mostSeconds = 31 * 86_400; // keepalived's LVS_MAX_TIMEOUT
+        var options = KeepalivedOptions.Read(statement, skip: 1, ["tcp", "tcpfin", "udp"]);
+        var timeouts = TimeoutLine.Of(statement.Line, Seconds("tcp"), Seconds("tcpfin"), Seconds("udp"));
+        options.WarnOfRest(statement);
+        return timeouts;
+
+        long Seconds(string name)
+        {
+            var written = options[name] ?? "0";
+            if (KeepalivedValues.Integer(written) is >= 0 and <= mostSeconds and var seconds)
+                return seconds;
+            statement.Line.Warning(statement.Column, $"\"{written}\" is not a valid value for {name}. The default applies.");
+            return 0;
         }
     }
 

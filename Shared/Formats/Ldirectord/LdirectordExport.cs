@@ -31,6 +31,7 @@ internal static class LdirectordExport
             Service(file, service);
         }
 
+        file.UnsaidWhen(IdleTimeouts.Of(topology) != IdleTimeouts.None, $"The idle timeouts: run ipvsadm --set at boot.");
         return file.File("ldirectord.cf");
     }
 

@@ -14,6 +14,11 @@ internal sealed class DirectorDescriptor : ResourceDescriptor<DirectorResource>
         ["DirectorResource.conntrack"] =
             "Sets net.ipv4.vs.conntrack, which SNAT needs. Use it only with masq: behind a stateful firewall it stops gate and ipip. "
             + "Default: unchanged.",
+        ["DirectorResource.timeouts"] =
+            "How long IPVS remembers an idle connection. The values apply to all services of a node. Default: unchanged.",
+        ["IdleTimeouts.tcpSeconds"] = "For an established TCP connection. Linux starts with 900. Default: unchanged.",
+        ["IdleTimeouts.tcpFinSeconds"] = "For a TCP connection after a FIN. Linux starts with 120. Default: unchanged.",
+        ["IdleTimeouts.udpSeconds"] = "For a UDP flow. Linux starts with 300. Default: unchanged.",
         ["SyncDaemon.interface"] = "The interface that carries the synchronisation messages.",
         ["SyncDaemon.syncId"] = "Separates clusters on one network: 0 to 255.",
         ["SyncDaemon.maxLength"] = "The size of one message in bytes. 0: derived from the interface's MTU.",
@@ -32,6 +37,8 @@ internal sealed class DirectorDescriptor : ResourceDescriptor<DirectorResource>
             if (findings.Index.DirectedTwice.Contains(name))
                 findings.Error($"{at}/virtualServices/{i}", "duplicate-director", $"{name} is held by two directors.");
         }
+        if (director.Timeouts is { } timeouts)
+            CheckTimeouts(timeouts, at + "/timeouts", findings);
         if (director.SyncDaemon is not { } daemon)
             return;
         Names.Interface(daemon.Interface, at + "/syncDaemon/interface", findings);
@@ -41,6 +48,21 @@ internal sealed class DirectorDescriptor : ResourceDescriptor<DirectorResource>
         findings.Range(at + "/syncDaemon/ttl", daemon.Ttl, 0, 255);
         if (daemon.Group is not null)
             AddressForm.Check(daemon.Group, at + "/syncDaemon/group", findings);
+    }
+
+    private static void CheckTimeouts(IdleTimeouts timeouts, string at, Findings findings)
+    {
+        foreach (var (own, applied) in timeouts.Each().Zip(findings.Index.Timeouts.Each()))
+        {
+            if (own.Seconds is not { } seconds)
+                continue;
+            findings.Range($"{at}/{own.Field}", seconds, 1, IdleTimeouts.MaxSeconds, " s");
+            if (seconds != applied.Seconds)
+            {
+                findings.Warning($"{at}/{own.Field}", "no-effect", $"Another director sets {own.Field} to {applied.Seconds}. "
+                    + $"A kernel has one value for all services, and the longest applies. Use the same value in both.");
+            }
+        }
     }
 
     protected override DirectorResource WithSecrets(DirectorResource director, SecretPlaces.Fields secrets) => director;

@@ -15,6 +15,9 @@ internal sealed class TopologyIndex(ClusterTopology topology)
         .GroupBy(held => held.Service, held => held.Director, StringComparer.Ordinal)
         .Where(directors => directors.Any(name => name != directors.First())).Select(g => g.Key).ToHashSet(StringComparer.Ordinal);
 
+    /// <value>The idle timeouts that apply on the directors.</value>
+    public IdleTimeouts Timeouts { get; } = IdleTimeouts.Of(topology);
+
     /// <value>The group of each promotable resource.</value>
     public ILookup<string, Group> Promotable { get; } = topology.Groups
         .SelectMany(g => g.Resources.Where(r => r is OcfResource { Promotable: true }), (group, resource) => (resource.Name, group))

@@ -82,6 +82,42 @@ public sealed class ForwardingTests : IDisposable
         Assert.Equal(had ? [before] : [], _kernel.Routes.List());
     }
 
+    [Fact]
+    public void Idle_timeouts_are_set_repaired_and_restored_one_by_one()
+    {
+        const string ofOlderAgent = """{ "place": "", "settings": {}, "addresses": [], "tunnels": [], "gateways": {} }""";
+        File.WriteAllText(_file, ofOlderAgent);
+        _kernel.Ipvs.SetTimeouts(new IpvsTimeouts(1000, 100, 200));
+        Assert.Empty(Keep(Idle(tcp: 7200, udp: 30)).Drift);
+        Assert.Equal(new IpvsTimeouts(7200, 100, 30), _kernel.Ipvs.Timeouts());
+
+        _kernel.Ipvs.SetTimeouts(new IpvsTimeouts(5, 50, 0));
+        Assert.Equal(["the tcp timeout is 5 s, expected 7200 s"], Keep(Idle(tcp: 7200, udp: 30)).Drift.Select(d => d.ToString()));
+        Assert.Equal(new IpvsTimeouts(7200, 50, 30), _kernel.Ipvs.Timeouts());
+
+        Assert.Empty(Keep(Idle(tcp: 3600, udp: null)).Drift);
+        Assert.Equal(new IpvsTimeouts(3600, 50, 200), _kernel.Ipvs.Timeouts());
+        Keep(ForwardingPlan.Nothing);
+        Assert.Equal(new IpvsTimeouts(1000, 50, 200), _kernel.Ipvs.Timeouts());
+        Assert.Empty(new DirectorMemory(_file).Notes.Timeouts);
+
+        static ForwardingPlan Idle(int? tcp, int? udp) => new() { Timeouts = new IdleTimeouts { TcpSeconds = tcp, UdpSeconds = udp } };
+    }
+
+    [Fact]
+    public void A_missing_ftp_helper_is_tried_once_and_reported_until_it_is_there()
+    {
+        var ipvs = new StubbornIpvs { HasFtpHelper = false };
+        var keeper = new ForwardingKeeper(_kernel, new DirectorMemory(_file), ipvs);
+        var plan = new ForwardingPlan { NeedsFtpHelper = true };
+        Assert.Empty(keeper.Keep(ForwardingPlan.Nothing).Trouble);
+        Assert.Equal([IpvsSupport.NoFtpHelper], keeper.Keep(plan).Trouble);
+        Assert.Equal([IpvsSupport.NoFtpHelper], keeper.Keep(plan).Trouble);
+        Assert.Equal(1, ipvs.FtpHelperLoads);
+        ipvs.HasFtpHelper = true;
+        Assert.Empty(keeper.Keep(plan).Trouble);
+    }
+
     public void Dispose()
     {
         _kernel.Dispose();

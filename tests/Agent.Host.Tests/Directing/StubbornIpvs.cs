@@ -20,6 +20,12 @@ internal sealed class StubbornIpvs : IIpvs
 
     public bool Available { get; set; } = true;
 
+    public bool HasFtpHelper { get; set; } = true;
+
+    public int FtpHelperLoads { get; private set; }
+
+    public void LoadFtpHelper() => FtpHelperLoads++;
+
     public IpvsReading Read() => _table.Read();
 
     public IReadOnlyList<IpvsRefusal> Apply(IReadOnlyList<IpvsOperation> operations)

@@ -52,6 +52,21 @@ public sealed class OlderAgentsTests
     }
 
     [Fact]
+    public void Idle_timeouts_wait_for_the_last_agent_that_cannot_read_them()
+    {
+        var before = Examples.Read("lvs-dr");
+        var director = new DirectorResource { Name = "ipvs", Timeouts = new IdleTimeouts { TcpSeconds = 7200 } };
+        var after = before with { Groups = [before.Groups[0] with { Resources = [director] }] };
+        var current = before.Nodes.Aggregate(Pictures.Healthy(before, "lb1"),
+            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.6.0", MaxGroups = 255, Observations = [] }));
+        var mixed = current.With("lb2", report => report with { AgentVersion = "0.5.0" });
+        Assert.Null(OlderAgents.Refusal(before, after, current));
+        Assert.Null(OlderAgents.Refusal(after, before, mixed));
+        Assert.Equal("Agents older than 0.6.0 cannot read timeouts. Upgrade lb2 first.",
+            OlderAgents.Refusal(before, after, mixed)?.Message);
+    }
+
+    [Fact]
     public void Every_resource_kind_of_the_first_release_is_readable()
     {
         Resource[] resources =

@@ -87,6 +87,10 @@ public sealed class FilePreflightTests
         Assert.DoesNotContain(Path, await RunAsync(OfB.Replace("web", "www").Replace(" check", " probe")));
 
     [Fact]
+    public async Task Timeouts_that_an_earlier_import_left_out_refuse_nothing() =>
+        Assert.EndsWith("passed", await RunAsync(OfB + "\nglobal_defs {\nlvs_timeouts tcp 7200\n}\n"));
+
+    [Fact]
     public async Task Edits_stay_beside_what_is_carried_over()
     {
         Edit(Web with { Conditions = null, Notify = [.. Web.Notify!, new() { On = NotifyEvent.Start, Command = ["/bin/mail"] }] });

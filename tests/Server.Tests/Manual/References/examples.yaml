@@ -41,7 +41,7 @@ groups:
   - name: web
     resources:
       - { kind: ip, name: vip, address: 192.0.2.100, prefixLength: 24 }
-      - { kind: director, name: ipvs, syncDaemon: { interface: eth0, syncId: 7 } }
+      - { kind: director, name: ipvs, syncDaemon: { interface: eth0, syncId: 7 }, timeouts: { tcpSeconds: 7200 } }
 virtualServices:
   - name: http
     group: web
