@@ -43,7 +43,6 @@ virtualServices:
     port: 80
     scheduler: rr
     check: { type: negotiate, service: http, request: /, intervalMs: 2000, timeoutMs: 1000 }
-    clientCheck: { type: connect, intervalMs: 5000 }
     realServers:
       - { name: web1, address: 192.0.2.21, forwarding: gate }
       - { name: web2, address: 192.0.2.22, forwarding: gate }

@@ -32,7 +32,6 @@ virtualServices:
     port: 80
     scheduler: rr
     check: { type: negotiate, service: http, request: /, intervalMs: 2000, timeoutMs: 1000 }
-    clientCheck: { type: connect, intervalMs: 5000 }
     realServers:
       - { name: web1, address: 198.51.100.21, port: 8080, forwarding: masq }
       - { name: web2, address: 198.51.100.22, port: 8080, forwarding: masq }

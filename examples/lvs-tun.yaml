@@ -29,7 +29,6 @@ virtualServices:
     port: 80
     scheduler: rr
     check: { type: negotiate, service: http, request: /, intervalMs: 2000, timeoutMs: 1000 }
-    clientCheck: { type: connect, intervalMs: 5000 }
     realServers:
       - { name: web1, address: 203.0.113.21, forwarding: ipip }
       - { name: web2, address: 203.0.113.22, forwarding: ipip }

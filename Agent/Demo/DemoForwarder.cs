@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Ipvs;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -163,6 +164,7 @@ internal sealed class DemoForwarder(IKernel kernel) : IForwardingTable
         }
 
         _written = script;
-        _trouble = table.Services.All(ForwarderRules.Covers) ? null : IpvsSupport.BeyondForwarder;
+        var declared = table.Services.Where(entry => !IpvsProbe.IsOwn(entry.Service.Key));
+        _trouble = declared.All(ForwarderRules.Covers) ? null : IpvsSupport.BeyondForwarder;
     }
 }

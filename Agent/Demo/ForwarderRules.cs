@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
+using ClusterPortal.Agent.Linux.Ipvs;
 using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Agent.Demo;
@@ -28,8 +29,14 @@ internal static class ForwarderRules
     public static string Script(IpvsTable table, IReadOnlySet<IPAddress> own) => string.Join('\n',
     [
         $"add table {Table}", $"flush table {Table}", $"add chain {Table} input {{ type filter hook input priority 100; }}",
-        .. table.Services.Where(Covers).SelectMany(entry => Service(entry, own)), "",
+        .. table.Services.Where(Covers).SelectMany(entry => Service(entry, own)),
+        $"add chain {Table} output {{ type filter hook output priority 100; }}",
+        .. table.Services.Where(IsSelfTest).SelectMany(entry => SelfTest(entry, own)), "",
     ]);
+
+    /// <summary>The service that the self-test adds for its marked SYN, if this forwarder can carry that.</summary>
+    private static bool IsSelfTest(IpvsServiceEntry entry) => IpvsProbe.IsOwn(entry.Service.Key) && !entry.Service.Key.Ipv6
+        && entry.Destinations.All(d => d.Forwarding is IpvsForwarding.Route);
 
     /// <summary>The name of a real server's chain, set and packet counter.</summary>
     public static string NameOf(IpvsServiceKey service, IpvsDestinationKey server) => $"{NameOf(service)}_{server.Address}_{server.Port}";
@@ -87,6 +94,12 @@ internal static class ForwarderRules
             $"add rule {Table} input ip daddr {key.Address} tcp dport {key.Port} goto {NameOf(key)}",
         ];
     }
+
+    /// <summary>The copy passes this chain too, so it must not have the mark.</summary>
+    private static IEnumerable<string> SelfTest(IpvsServiceEntry entry, IReadOnlySet<IPAddress> own) =>
+        from server in entry.Destinations
+        where !own.Contains(server.Key.Address)
+        select $"add rule {Table} output meta mark {entry.Service.Key.Fwmark} meta mark set 0 dup to {server.Key.Address} drop";
 
     private static IEnumerable<string> Server(string name, IPAddress? remote) =>
     [

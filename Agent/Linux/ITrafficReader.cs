@@ -23,6 +23,9 @@ public sealed record ClientConnection(IPEndPoint Vip, IPEndPoint Client, Connect
 
     /// <value>The bytes that the client has acknowledged. IPVS does not count them.</value>
     public ulong Delivered { get; init; }
+
+    /// <value>The real server that IPVS has chosen. Null: a socket of this host has the connection.</value>
+    public IPEndPoint? RealServer { get; init; }
 }
 
 public enum ConnectionProgress
@@ -30,7 +33,13 @@ public enum ConnectionProgress
     /// <summary>The server has sent nothing, or the connection was reset.</summary>
     Idle,
 
-    /// <summary>The client has not completed the handshake, or acknowledged the first data.</summary>
+    /// <summary>
+    /// A socket of this host is in SYN_RECV. Either the handshake is unfinished, or the client is idle and the server defers its accept
+    /// until a request arrives, as Apache does.
+    /// </summary>
+    Opening,
+
+    /// <summary>The client has not completed the handshake with a real server, or has not acknowledged the first data.</summary>
     Unconfirmed,
 
     /// <summary>The client acknowledges nothing despite retransmissions, or has given up on a request without an answer.</summary>

@@ -13,7 +13,7 @@ public sealed record ProbeTargets(long Revision, ClusterTopology Topology)
     {
         ArgumentNullException.ThrowIfNull(topology);
         var written = topology.Groups.Where(group => group.ClientCheck is not null).Select(g => g.Name).ToHashSet(StringComparer.Ordinal);
-        topology = DefaultClientChecks.Add(topology);
+        topology = DefaultClientChecks.AddForProbe(topology);
         var (groups, services, own) = (new List<Group>(), new List<VirtualService>(), CheckOf(url));
         foreach (var declared in topology.Groups)
         {

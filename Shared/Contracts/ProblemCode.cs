@@ -182,14 +182,15 @@ public static class ProblemCode
     public const string AddressNowhere = "address-nowhere";
 
     /// <summary>
-    /// A <see href="served.md">client test</see> has worked, and now fails on every observer; or the owner has no route to the clients.
+    /// A <see href="served.md">client test</see> has worked, and now fails on every observer; or the owner has no route to the clients;
+    /// or clients keep connecting to a virtual service, and none completes.
     /// </summary>
     /// <manual severity="critical" subject="group, service" details="served.md#the-tests"/>
     public const string NotServed = "not-served";
 
     /// <summary>
-    /// It answers the observers in <c>nodes</c> only intermittently, or only others; a declared check gets an error; many connections
-    /// stall; or it answers ARP but no longer ping.
+    /// It answers the observers in <c>nodes</c> only intermittently, or only others; a declared check gets an error; the owner rejects
+    /// its port; many connections stall, or those of one real server; or it answers ARP but no longer ping.
     /// </summary>
     /// <manual severity="warning" subject="group, service" details="served.md#the-tests"/>
     public const string PartlyServed = "partly-served";
@@ -257,7 +258,7 @@ public static class ProblemCode
     /// <manual severity="critical" subject="service" details="load-balancing.md#health-checks"/>
     public const string ServiceDead = "service-dead";
 
-    /// <summary>It fails the check of the director that gets its clients. This is info if it is drained.</summary>
+    /// <summary>It fails the check or the self-test of the director that gets its clients. This is info if it is drained.</summary>
     /// <manual severity="warning, info" subject="real server" details="load-balancing.md#health-checks"/>
     public const string ServerDown = "server-down";
 

@@ -29,8 +29,11 @@ public sealed record ServedStatus
     /// <value>Those among <see cref="AnsweredFor"/> that miss many answers.</value>
     public IReadOnlyList<string> LossyFor { get; set; } = [];
 
-    /// <value>The fault is known from the owner's routes or connections, not from a test.</value>
-    internal bool IsOwnersWord { get; init; }
+    /// <value>What its message is about, if the remedy depends on that.</value>
+    internal ServedFault Fault { get; init; }
+
+    /// <value>The real servers whose clients stall while those of others do not.</value>
+    internal IReadOnlyList<string> StalledServers { get; init; } = [];
 
     /// <value>By the portal's clock: the last answer, or else the last report of a failure. Null while it is unverified.</value>
     public DateTimeOffset? At { get; init; }
@@ -42,9 +45,6 @@ public sealed record ServedStatus
     public required string Message { get; init; }
 
     public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }
-
-    /// <value>Those in <see cref="FailsFor"/> miss nothing but ping.</value>
-    internal bool LacksOnlyPing { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<ServedState>))]

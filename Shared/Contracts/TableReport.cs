@@ -133,6 +133,10 @@ public sealed record CheckReport
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 
+    /// <value>True if the server is down because it passes its check, but does not answer for the VIP.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? FailsSelfTest { get; init; }
+
     /// <value>After a failure: what the server said last, made readable, at most 200 characters.</value>
     public string? Said { get; init; }
 

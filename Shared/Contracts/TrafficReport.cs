@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>What the owner's kernel shows about the latest TCP connections of clients to one port of a VIP.</summary>
@@ -6,6 +8,10 @@ namespace ClusterPortal.Shared.Contracts;
 /// <param name="Port">The TCP port. 0: the ports that no check or virtual service names.</param>
 public sealed record TrafficReport(string Group, string Address, int Port)
 {
+    /// <value>The real server, as address:port, if this entry is only about its clients. Null: it is about all clients of the port.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RealServer { get; init; }
+
     /// <value>New connections get an answer.</value>
     public bool Completes { get; init; }
 

@@ -23,6 +23,10 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     /// <value>How far a failed test gets. Agents before 0.5.0 do not tell.</value>
     public TestFailure? Failure { get; init; }
 
+    /// <value>True if a failed check gets an ICMP error, as from a firewall that rejects it. Agents before 0.6.0 do not tell.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Rejected { get; init; }
+
     /// <value>The owner that fails the test; null: the node knows of none.</value>
     public string? Owner { get; init; }
 

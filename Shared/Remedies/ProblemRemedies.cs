@@ -43,6 +43,20 @@ internal static class ProblemRemedies
     public static Sentence CheckReturnPath(string node) =>
         $"Check the routes, gateway, MTU and packet loss between {node} or its real servers and the clients. A SYN flood looks the same.";
 
+    public static Sentence CheckForwarding(string node) =>
+        $"Run \"self-test\" on {node}. Check that the real servers have a route to the clients, and that no firewall or router drops their "
+        + $"packets. With gate or ipip, remove \"conntrack\". A SYN flood looks the same.";
+
+    public static Sentence CheckStalledServer(string servers) =>
+        $"Drain {servers}, and run \"self-test\". Check its route to the clients, its gateway and its firewall.";
+
+    public static Sentence OpenPort(string group) =>
+        $"Open the port in the firewall of each node that may hold the VIP, and let the service listen on the VIP. If clients use another "
+        + $"port, set \"clientCheck\". If only the nodes are rejected, run \"cleanup {group}\".";
+
+    public static Sentence PrepareServer =>
+        $"Correct that on the real server, in a way that survives a reboot, or start its agent. It gets clients again within seconds.";
+
     public static Sentence EqualRoutes =>
         $"Compare the output of \"ip route\" on the nodes, and correct the route that is wrong or missing.";
 

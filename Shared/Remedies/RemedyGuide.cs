@@ -52,8 +52,9 @@ public static class RemedyGuide
         ProblemCode.GroupBlocked =>
             [$"If a stop failed: {CleanUp(Group, Node)} If a lost node may still run the group: {ConfirmFenced(Node)}"],
         ProblemCode.AddressNowhere => [CheckInterface(Node)],
-        ProblemCode.NotServed => [CheckOwner(Node)],
-        ProblemCode.PartlyServed => [CheckObserver(Node), AdmitObservers(Node, Group), CheckReturnPath(Node)],
+        ProblemCode.NotServed => [CheckOwner(Node), CheckForwarding(Node)],
+        ProblemCode.PartlyServed =>
+            [CheckObserver(Node), AdmitObservers(Node, Group), OpenPort(Group), CheckStalledServer("SERVER"), CheckReturnPath(Node)],
         ProblemCode.LinkSilent => [CheckObserver(Node)],
         ProblemCode.RoutesDiffer => [EqualRoutes],
         ProblemCode.GroupFailed => [CleanUp(Group, Node)],
@@ -63,7 +64,7 @@ public static class RemedyGuide
         ProblemCode.GroupPinned => [Release],
         ProblemCode.ConditionFailed => [FixCondition(Node)],
         ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight],
-        ProblemCode.ServerDown => [StartServer],
+        ProblemCode.ServerDown => [StartServer, PrepareServer],
         ProblemCode.ServersUnreachable => [ReachServers(Node)],
         ProblemCode.ResourceImpaired => [RepairResource],
         ProblemCode.PingGroupDown => [CheckPingGroup],

@@ -1,4 +1,6 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
 namespace ClusterPortal.Shared.Status;
@@ -23,39 +25,93 @@ internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport O
     };
 
     /// <param name="port">Null: any.</param>
-    public ServedStatus Correct(ServedStatus tested, int? port)
+    /// <param name="services">The VIP's virtual services. Stalls on their ports are theirs, and no second fault of the VIP.</param>
+    public ServedStatus CorrectVip(ServedStatus tested, int? port, IEnumerable<VirtualService> services)
     {
-        if (seen.Count == 0 || tested.State == ServedState.NotServed)
+        if (seen.Count == 0)
             return tested;
-        var completing = Owners(port, one => one.Completes);
-        if (Owners(port: null, one => one.LostRoute is not null) is [_, ..] cutOff)
-        {
-            return Failing(seen.Any(one => one.Port.Completes) ? ServedState.Unverified : ServedState.NotServed, cutOff,
-                $"{Some(cutOff)} has no route to the clients.");
-        }
+        var balanced = services.Where(HasTraffic).Select(service => service.Port).ToHashSet();
+        var stalls = At(port).Where(one => one.Port.Stalls && !balanced.Contains(one.Port.Port) && !balanced.Contains(0));
+        return Correct(tested, port, [.. stalls], whenNoneCompletes: ServedState.Unverified);
+    }
 
-        if (Owners(port, one => one.Stalls) is [_, ..] stalling)
-        {
-            var stalls = (Sentence)$"Many connections of clients stall, as seen by {Some(stalling)}.";
-            return completing.Count == 0 ? Failing(ServedState.Unverified, stalling, stalls)
-                : Served(tested with { LossyFor = stalling, FailsFor = [], IsOwnersWord = true }, stalls);
-        }
+    public ServedStatus CorrectService(ServedStatus tested, VirtualService service)
+    {
+        if (!HasTraffic(service))
+            return tested;
+        int? port = service.Port > 0 ? service.Port : null;
 
-        return tested is { State: ServedState.Unverified, FailsFor.Count: 0 } && completing.Count > 0
-            ? Served(tested with { AnsweredFor = completing }, $"Clients complete connections, as seen by {Some(completing)}.")
-            : tested;
+        // The stalls of a real server that has left the table are history.
+        var stalls = At(port).Where(one => one.Port.Stalls && !HasLeft(service, one.Port.RealServer));
+        return Correct(tested, port, [.. stalls], whenNoneCompletes: ServedState.NotServed);
+    }
 
-        ServedStatus Failing(ServedState state, List<string> owners, Sentence why) => tested with
+    private static bool HasTraffic(VirtualService service) => service is { Protocol: IpvsProtocol.Tcp, Fwmark: null };
+
+    private static ServedStatus Failing(ServedStatus tested, ServedState state, List<string> owners, ServedFault fault, Sentence why) =>
+        tested with
         {
             State = state,
             Evidence = null,
             FailsFor = owners,
-            LacksOnlyPing = false,
             LossyFor = [],
             Since = null,
-            IsOwnersWord = true,
+            Fault = fault,
             Message = Sentence.Text(why),
         };
+
+    private bool HasLeft(VirtualService service, string? server) =>
+        server is not null && view.HealthOf(service.Name).StateOf(server) == CheckState.Down;
+
+    private ServedStatus Correct(
+        ServedStatus tested, int? port, List<(NodeReport Owner, TrafficReport Port)> stalls, ServedState whenNoneCompletes)
+    {
+        if (seen.Count == 0 || tested.State == ServedState.NotServed)
+            return tested;
+        if (Owners(port: null, one => one.LostRoute is not null) is [_, ..] cutOff)
+        {
+            var state = seen.Any(one => one.Port.Completes) ? ServedState.Unverified : ServedState.NotServed;
+            return Failing(tested, state, cutOff, ServedFault.NoRoute, $"{Some(cutOff)} has no route to the clients.");
+        }
+
+        var completing = Owners(port, one => one.Completes);
+        if (stalls.Count > 0)
+            return Stalled(tested, stalls, someComplete: completing.Count > 0, whenNoneCompletes);
+        return tested is { State: ServedState.Unverified, FailsFor.Count: 0 } && completing.Count > 0
+            ? Served(tested with { AnsweredFor = completing }, $"Clients complete connections, as seen by {Some(completing)}.")
+            : tested;
+    }
+
+    private ServedStatus Stalled(
+        ServedStatus tested, List<(NodeReport Owner, TrafficReport Port)> stalls, bool someComplete, ServedState whenNoneCompletes)
+    {
+        List<string> owners = [.. stalls.Select(one => one.Owner.Node).Distinct(StringComparer.Ordinal)];
+        var endpoints = stalls.Select(one => one.Port.RealServer).OfType<string>().Distinct(StringComparer.Ordinal);
+        List<string> servers = [.. endpoints.Select(Name)];
+        var wholePortStalls = stalls.Exists(one => one.Port.RealServer is null);
+        if (!someComplete && wholePortStalls && whenNoneCompletes == ServedState.NotServed)
+        {
+            return Failing(tested, ServedState.NotServed, owners, ServedFault.Stalls,
+                $"Clients keep connecting, but no connection completes, as seen by {Some(owners)}.");
+        }
+
+        var why = servers.Count > 0
+            ? (Sentence)$"The connections that {Some(owners)} gives to {Some(servers)} stall."
+            : $"Many connections of clients stall, as seen by {Some(owners)}.";
+        var named = tested with { StalledServers = servers };
+        return someComplete
+            ? Served(named with { LossyFor = owners, FailsFor = [], Fault = ServedFault.Stalls }, why)
+            : Failing(named, ServedState.Unverified, owners, ServedFault.Stalls, why);
+    }
+
+    /// <summary>For example <c>web2 (192.0.2.22:80)</c>.</summary>
+    private string Name(string endpoint)
+    {
+        var topology = view.Status.Topology;
+        var server = topology.VirtualServices
+            .SelectMany(service => service.RealServers.Where(one => IpvsCompiler.ServerName(service, one) == endpoint)).FirstOrDefault();
+        var name = server is null ? null : server.Name ?? new ServerNodes(topology).Of(server);
+        return name is null ? endpoint : $"{name} ({endpoint})";
     }
 
     private IEnumerable<(NodeReport Owner, TrafficReport Port)> At(int? port) => seen.Where(one => port is null || one.Port.Port == port);

@@ -79,7 +79,7 @@ public sealed class ServedView
         State = ServedState.NotServed,
         Evidence = null,
         AnsweredFor = [],
-        IsOwnersWord = false,
+        Fault = ServedFault.Other,
         Since = null,
         Message = Sentence.Text($"Only its fallback answers."),
     };
@@ -101,7 +101,7 @@ public sealed class ServedView
             {
                 var clients = new OwnerTraffic(view, [.. traffic[address].Where(one => holders.Contains(one.Owner.Node))]);
                 var testimony = new Testimony(view, results, holders, clients);
-                last = (results, holders, testimony, off ?? testimony.OfVip(group));
+                last = (results, holders, testimony, off ?? testimony.OfVip(group, address));
             }
 
             vips[address] = (last.Value.Testimony, last.Value.Status);

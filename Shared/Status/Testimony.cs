@@ -14,17 +14,23 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
     private static readonly TimeSpan AfterYield = TimeSpan.FromSeconds(30);
 
     /// <summary>A passing check outweighs lost ping. A default check that has never passed may have guessed the wrong port.</summary>
-    public ServedStatus OfVip(Group group)
+    public ServedStatus OfVip(Group group, string address)
     {
         var checks = seen.Where(s => s.Result is { Test: ClientTest.Check, State: ObservationState.Answered }).ToList();
         var own = seen.Where(s => s.Result.Service is null && (s.Result.Test != ClientTest.Echo || checks.Count == 0)).ToList();
+        var rejected = own.FindAll(s => IsClosedPort(s.Result, group));
         if (group.ClientCheck is null
             && !own.Exists(s => s.Result is { Test: ClientTest.Check } and ({ Worked: true } or { State: ObservationState.Pending })))
             own.RemoveAll(s => s.Result is { Test: ClientTest.Check, State: not ObservationState.Answered });
         var port = group.ClientCheck is null ? null : own.Max(s => s.Result.Port);
         if (own.Select(s => (ClientTest?)s.Result.Test).Max() is not ClientTest.Check)
             own.AddRange(checks);
-        return clients.Correct(Weigh(group.Name, own, group.ClientCheck), port);
+        var tested = Weigh(group.Name, own, group.ClientCheck);
+        if (rejected.Count > 0 && checks.Count == 0 && tested.FailsFor.Count == 0)
+            tested = ClosedPort(group.Name, rejected);
+        return clients.CorrectVip(tested, port, view.Status.Topology.VirtualServices.Where(IsAtThisVip));
+
+        bool IsAtThisVip(VirtualService service) => service.Address is { } its && ClientCheck.IsSame(its, address);
     }
 
     /// <summary>ARP and ping can show that a service is down, but only its own check or its clients that it is up.</summary>
@@ -34,9 +40,7 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         var own = service.ClientCheck is null && results.Count == 0
             ? Unverified(vip.Group, $"Only its VIP is tested. Set clientCheck to test the service.")
             : Weigh(vip.Group, results, service.ClientCheck);
-        return own.State == ServedState.Unverified && IsUnreachable() ? vip
-            : service is { Protocol: IpvsProtocol.Tcp, Fwmark: null } ? clients.Correct(own, service.Port > 0 ? service.Port : null)
-            : own;
+        return own.State == ServedState.Unverified && IsUnreachable() ? vip : clients.CorrectService(own, service);
 
         bool IsUnreachable() => vip.State == ServedState.NotServed
             && seen.Any(s => s.Result is { Test: not ClientTest.Check, State: ObservationState.Failed }
@@ -74,7 +78,7 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         return lost.Count > 0
             ? Suspect(group, lost, $"It no longer answers ping from {Some(Nodes(lost))}, but still ARP or neighbour discovery.") with
             {
-                LacksOnlyPing = true,
+                Fault = ServedFault.NoPing,
             }
             : Unverified(group, Doubt(results.FindAll(s => s.Result.Test == strongest)));
     }
@@ -137,6 +141,26 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         ClientTest.Echo => ServedEvidence.Ping,
         _ => declared?.Type is CheckType.Negotiate or CheckType.Command ? ServedEvidence.Check : ServedEvidence.Port,
     };
+
+    /// <summary>
+    /// The owner's firewall rejects a port that the user has named, so the test needs no history. A refusal counts only on a web port,
+    /// because a health path on another port may be bound to the loopback address on purpose.
+    /// </summary>
+    private bool IsClosedPort(VipObservation result, Group group)
+    {
+        if (result is not { Test: ClientTest.Check, State: ObservationState.Failed, Port: not null } || holders.Count == 0)
+            return false;
+        var isNamed = group.ClientCheck is not null || DefaultClientChecks.DeclaresHealthPath(group, view.Status.Topology);
+        var isRejected = result is { Rejected: true } or { Failure: TestFailure.Refused, Port: 80 or 443 };
+        return isNamed && isRejected && !clients.Contradicts(result, isGuess: group.ClientCheck is null);
+    }
+
+    private ServedStatus ClosedPort(string group, List<Sighting> rejected)
+    {
+        var port = Number(rejected[0].Result.Port!.Value);
+        var why = (Sentence)$"{Some(holders)} rejects connections from {Some(Nodes(rejected))} to its port {port}.";
+        return Suspect(group, rejected, why) with { Fault = ServedFault.ClosedPort };
+    }
 
     /// <summary>The owner itself says no, so it needs no history. A refusal is a firewall's if others get through.</summary>
     private bool IsError(VipObservation failure, List<Sighting> results) => failure.Failure == TestFailure.Error

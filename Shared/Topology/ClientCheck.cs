@@ -22,6 +22,16 @@ public sealed record ClientCheck(Group Group, VirtualService? Service, HealthChe
     public TimeSpan Interval => TimeSpan.FromMilliseconds(
         AsksHealthPath(Check) && Check.IntervalMs == new HealthCheck().IntervalMs ? 1_000 : Math.Max(1_000, Check.IntervalMs));
 
+    /// <summary>The virtual services whose IPVS table takes this check's connections.</summary>
+    public IReadOnlyList<VirtualService> BalancedBy(ClusterTopology topology)
+    {
+        if (Check.Type == CheckType.Ping)
+            return [];
+        var services = IpvsCompiler.ServicesOf(topology, Group);
+        var atAddress = services.Where(service => service.Address is null || IsSame(service.Address, Address));
+        return [.. atAddress.Where(service => service.Port == 0 || service.Port == Port)];
+    }
+
     internal static bool AsksHealthPath(HealthCheck check) =>
         check is { Type: CheckType.Negotiate, Service: "http" or "https", Request: not (null or "" or "/") };
 

@@ -17,8 +17,21 @@ public static partial class DefaultClientChecks
     /// <value>Of a virtual service's own port.</value>
     public static HealthCheck Connect => new() { IntervalMs = IntervalMs };
 
-    /// <summary>A group that declares a check, for itself or for one of its services, gets no other.</summary>
+    /// <summary>
+    /// The nodes' checks. None passes through IPVS, where it would count as a client: in the table, for the scheduler and in a drain.
+    /// </summary>
     public static ClusterTopology Add(ClusterTopology topology)
+    {
+        var completed = AddForProbe(topology);
+        var groups = topology.Groups.Zip(completed.Groups, (written, derived) => IsBalanced(derived, topology) ? written : derived);
+        return topology with { Groups = [.. groups] };
+    }
+
+    /// <summary>
+    /// A probe is a client, so it also tests virtual services. A group that declares a check, for itself or for one of its services, gets
+    /// no other.
+    /// </summary>
+    internal static ClusterTopology AddForProbe(ClusterTopology topology)
     {
         ArgumentNullException.ThrowIfNull(topology);
         var declared = topology.Groups.SelectMany(group => ClientCheck.Of(topology, group)).ToList();
@@ -48,6 +61,13 @@ public static partial class DefaultClientChecks
             .FirstOrDefault(one => ClientCheck.AsksHealthPath(one.Check) && one.Check.Request != rare.Check.Request
                 && one.Interval < rare.Interval);
     }
+
+    /// <summary>The group has an HTTP condition from which its VIP's default check is made.</summary>
+    internal static bool DeclaresHealthPath(Group group, ClusterTopology topology) =>
+        Conditions(group).FirstOrDefault(one => IsOwn(one.Address, topology))?.AsCheck().Type == CheckType.Negotiate;
+
+    private static bool IsBalanced(Group group, ClusterTopology topology) =>
+        ClientCheck.Of(topology, group).Any(check => check.Service is null && check.BalancedBy(topology).Count > 0);
 
     private static IEnumerable<PortCondition> Conditions(Group group) =>
         GroupConditions.Of(group).OfType<PortCondition>().Where(condition => !condition.Reverse);

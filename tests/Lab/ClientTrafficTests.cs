@@ -25,6 +25,8 @@ public sealed class ClientTrafficTests
         Wait.Until(() => Read().Where(one => (one.IsNew && opened.Add(one.Client)) || opened.Contains(one.Client))
                 .Select(one => one.Progress).Order().ToList() is [ConnectionProgress.Unconfirmed, ConnectionProgress.Completed],
             "one of two connections is complete");
+        var hanging = Read().Single(one => opened.Contains(one.Client) && one.Progress == ConnectionProgress.Unconfirmed);
+        Assert.Equal("10.77.0.4:80", hanging.RealServer!.ToString());
 
         IReadOnlyList<ClientConnection> Read() => cluster.Network["d1"].Do(() => reader.Connections(new HashSet<IPAddress> { vip }, true));
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using ClusterPortal.Lab.Tests.Directing;
 using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Shared.Networking;
@@ -42,6 +43,21 @@ public sealed class SelfTestTests : IAsyncLifetime
         await _cluster.AssertSelfTestAsync(ok: false, "10.77.0.3:80 answers on its own address, but not for 10.77.0.50: the address is missing on lo");
         var alone = await _cluster.Network["d1"].Do(() => _cluster["d1"].Director.SelfTestAsync("web", "10.77.0.3:80"));
         Assert.Equal((false, null, 1), (alone.Ok, alone.Error, alone.Findings!.Count));
+    }
+
+    [Fact]
+    public async Task Servers_that_answer_the_director_do_not_show_that_clients_are_served()
+    {
+        Real.Serve(80);
+        _cluster.Begin(Cluster.Topology(Cluster.Service(Cluster.Real(1))), "d1", "r1");
+        await _cluster.AssertSelfTestAsync(ok: true, "answers requests", "the way from the clients is untested");
+
+        Real.Run("ip", "route", "add", "blackhole", "10.77.0.5");
+        var clients = Enumerable.Range(0, 5).Select(_ => _cluster.Client.Do(() => new TcpClient(AddressFamily.InterNetwork))).ToList();
+        foreach (var client in clients)
+            _ = client.ConnectAsync(IPAddress.Parse(Cluster.Vip), 80);
+        await _cluster.AssertSelfTestAsync(ok: false, "answers requests", "5 connections of clients hang in their handshake");
+        clients.ForEach(client => client.Dispose());
     }
 
     private void Set(string name, int value) => Real.Do(() =>

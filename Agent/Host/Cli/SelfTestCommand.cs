@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -36,13 +37,21 @@ internal static class SelfTestCommand
         var ok = true;
         foreach (var declared in tried)
         {
-            var result = new SelfTest(kernel, kernel.Ipvs, declared, services.Nodes).Run();
-            Console.WriteLine($"{declared.Service.Name}: {(result.Ok ? "works" : result.Error ?? "does not work as it should")}");
+            var test = new SelfTest(kernel, kernel.Ipvs, declared, services.Nodes);
+            var result = test.Run();
+            Console.WriteLine($"{declared.Service.Name}: {Summary(result, test.HasServedClient)}");
             foreach (var finding in result.Findings ?? [])
                 Console.WriteLine("  " + finding);
             ok &= result.Ok;
         }
 
         return ok ? ExitCodes.Ok : ExitCodes.Failed;
+    }
+
+    private static string Summary(CommandResult result, bool hasServedClient)
+    {
+        if (!result.Ok)
+            return result.Error ?? "does not work as it should";
+        return hasServedClient ? "works" : "no fault found";
     }
 }

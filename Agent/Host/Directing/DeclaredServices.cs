@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -11,6 +12,10 @@ public sealed record DeclaredService(VirtualService Service, IpvsServiceKey Key,
     public TableDrift Drift => Director.Drift ?? TableDrift.Repair;
 
     public IpvsDestinationKey? Fallback { get; } = Service.Fallback is { } server ? IpvsCompiler.FallbackKey(Service, server) : null;
+
+    /// <value>Where its clients connect. For a firewall mark it is the group's first VIP of that family; null: there is none.</value>
+    internal IPAddress? Vip => Key.Address ?? Group.Resources.OfType<IpResource>().Select(vip => IPAddress.Parse(vip.Address))
+        .FirstOrDefault(vip => vip.AddressFamily == AddressFamily.InterNetworkV6 == Key.Ipv6);
 
     internal bool IsUdp => Service is { Fwmark: null, Protocol: IpvsProtocol.Udp };
 

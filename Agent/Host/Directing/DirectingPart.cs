@@ -1,5 +1,7 @@
+using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health;
+using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -23,6 +25,10 @@ internal sealed class DirectingPart : IBalancer, IReportSource, IAsyncDisposable
     public Director Director { get; }
 
     public Sentence? Unusable => Director.Unusable;
+
+    public IReadOnlySet<IPAddress> OwnAddresses => Director.OwnAddresses;
+
+    public void SeeTraffic(IReadOnlyList<ServerTraffic> servers) => Director.SeeTraffic(servers);
 
     public Sentence? FailbackWaitsFor(string group) => Director.FailbackWaitsFor(group);
 

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Events;
@@ -42,6 +43,8 @@ public sealed partial class Director : IAsyncDisposable
     private readonly SyncDaemons _daemons;
     private readonly Transitions _transitions;
     private readonly RemovedServers _removed = new();
+    private readonly AdmissionHost _selfTests;
+    private readonly ServerAdmission _admission;
     private readonly ServiceShaper _shaper;
     private readonly StaleFlows _staleFlows = new();
     private readonly ConnectionTransfers _transfers;
@@ -55,7 +58,7 @@ public sealed partial class Director : IAsyncDisposable
     private DeclaredServices _declared = DeclaredServices.None;
     private ForwardingPlan _plan = ForwardingPlan.Nothing;
     private IReadOnlyList<Sentence> _trouble = [];
-    private FrozenSet<IPAddress> _own = [];
+    private volatile FrozenSet<IPAddress> _own = [];
     private Instant _nextLook = Instant.Past;
     private TableReport _report = new();
     private volatile bool _hasTable;
@@ -83,11 +86,20 @@ public sealed partial class Director : IAsyncDisposable
         _changed = changed;
         _log = loggers.CreateLogger<Director>();
         _health = new HealthMonitor(events, ServerChanged, TimeProvider.System);
-        _shaper = new ServiceShaper(_health, _transitions, _removed);
+        _selfTests = new AdmissionHost(kernel, _ipvs, _health, _running, finish => Later(() => Admit(finish)))
+        {
+            Forwards = Kind == TableKind.Kernel || _ipvs is IForwardingTable,
+            OwnAddresses = () => _own,
+        };
+        _admission = new ServerAdmission(_selfTests);
+        _shaper = new ServiceShaper(_health, _transitions, _removed, _admission);
         _transfers = new ConnectionTransfers(node, kernel, () => Later(AdvanceReadiness), _log);
         _readiness = new FailbackReadiness(_health, _transfers, _shaper, Refresh, _log);
         Later(Turn);
     }
+
+    /// <value>Readable from any thread.</value>
+    internal IReadOnlySet<IPAddress> OwnAddresses => _own;
 
     public TableKind Kind { get; }
 
@@ -131,6 +143,8 @@ public sealed partial class Director : IAsyncDisposable
         _needsTable = Active && topology.Groups.Any(g => g.Resources.OfType<DirectorResource>().Any());
         _transitions.Follow(Services);
         _removed.Follow(before, Services);
+        _selfTests.Follow(topology, Services);
+        _admission.Follow(Services);
         FollowChecks();
         _readiness.Follow(Services, hasSync: Kind == TableKind.Kernel);
         _own = [];
@@ -155,6 +169,7 @@ public sealed partial class Director : IAsyncDisposable
             _readiness.Restart(group);
         }
 
+        _admission.Retest(group, LeaseClock.Now);
         Refresh();
         KeepDaemons();
         AdvanceReadiness();
@@ -190,13 +205,17 @@ public sealed partial class Director : IAsyncDisposable
         });
     }
 
+    /// <summary>Does not block.</summary>
+    internal void SeeTraffic(IReadOnlyList<ServerTraffic> servers) =>
+        Later(() => Admit(() => _admission.SeeTraffic(servers, LeaseClock.Now)));
+
     /// <summary>Tries a service for real. On a thread of its own: it takes seconds.</summary>
     public Task<CommandResult> SelfTestAsync(string? service, string? server = null)
     {
         var services = Volatile.Read(ref _declared);
         if (!Active || services.Find(service ?? "") is not { } declared)
             return Task.FromResult(CommandResult.Refused($"{_node} is not a director of the service {service}."));
-        if (Kind != TableKind.Kernel || !_hasTable)
+        if (!_selfTests.Forwards || !_hasTable)
             return Task.FromResult(CommandResult.Refused($"The kernel of {_node} has no ip_vs, so the test cannot run."));
         return Task.Factory.StartNew(new SelfTest(_kernel, _ipvs, declared, services.Nodes) { Only = server }.Run,
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -265,8 +284,15 @@ public sealed partial class Director : IAsyncDisposable
         if (_topology is not null && LeaseClock.Now >= _nextLook)
             Look();
         AlignHashing();
+        _admission.Advance(LeaseClock.Now);
         _transfers.Greet();
         AdvanceReadiness();
+    }
+
+    private void Admit(Action learn)
+    {
+        learn();
+        _admission.Advance(LeaseClock.Now);
     }
 
     private void AlignHashing() => _maglev.Align(Kind == TableKind.Kernel ? Services : DeclaredServices.None, LeaseClock.Now);
@@ -322,6 +348,7 @@ public sealed partial class Director : IAsyncDisposable
     private void Settle(List<Drained> drained)
     {
         AlignHashing();
+        _admission.Advance(LeaseClock.Now);
         _tell.Drained(drained);
         if (drained.Count > 0)
             MatchRemovedServers();
@@ -377,6 +404,7 @@ public sealed partial class Director : IAsyncDisposable
         if (templatesExpired != _shaper.TemplatesExpire)
             Refresh();
         var findings = _keeper.Look(key => Services.Find(key)?.Drift ?? TableDrift.Repair);
+        _selfTests.RemoveLeftOvers(findings.Reading.Table, began);
         _shaper.Look(Services, findings.Reading, began, _ipvs);
         _maglev.Look(Services, findings.Reading.Table);
         AlignHashing();

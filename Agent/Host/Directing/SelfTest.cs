@@ -8,6 +8,7 @@ using ClusterPortal.Agent.Linux.Ipvs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Networking;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Directing;
@@ -19,46 +20,50 @@ namespace ClusterPortal.Agent.Host.Directing;
 /// <param name="nodes">Names of nodes by their addresses.</param>
 internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService declared, IReadOnlyDictionary<IPAddress, string> nodes)
 {
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ArpTime = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan QuestionTime = TimeSpan.FromMilliseconds(1500); // a host without an answer asks again after a second
 
     private readonly List<Sentence> _findings = [];
     private readonly List<(IPEndPoint Service, IpvsDestination Server)> _answering = [];
+    private readonly ServerTest _test = new(kernel, ipvs, declared, nodes);
+    private IPAddress? _nobody;
     private bool _ok = true;
 
     /// <value>The one real server to try, as <c>address:port</c>. Null: all of them, and the neighbours.</value>
     public string? Only { get; init; }
+
+    /// <value>After <see cref="Run"/>: the table holds a connection that a client has completed.</value>
+    public bool HasServedClient { get; private set; }
 
     private VirtualService Service => declared.Service;
 
     /// <summary>The service's address where neighbours see it; null: it is not on this node.</summary>
     public static InterfaceAddress? Holder(IKernel kernel, DeclaredService declared)
     {
-        var address = Address(declared);
+        var address = declared.Vip;
         return address is null ? null : kernel.Addresses.List().FirstOrDefault(a => a.Address.Equals(address) && a.Interface != "lo");
     }
 
     public CommandResult Run()
     {
         if (Holder(kernel, declared) is not { } holder)
-            return CommandResult.Refused($"{Address(declared)?.ToString() ?? Service.Name} is not on this node. Run the test on the node that runs the group {declared.Group.Name}.");
+            return CommandResult.Refused($"{declared.Vip?.ToString() ?? Service.Name} is not on this node. Run the test on the node that runs the group {declared.Group.Name}.");
         try
         {
             AskServers(holder);
             if (Only is null)
+            {
                 AskNeighbours(holder);
+                JudgeClients(holder.Address);
+            }
+
             return CommandResult.Found(_ok, _findings);
         }
-        catch (KernelException e)
+        catch (Exception e) when (e is KernelException or SocketException)
         {
             return CommandResult.Found(ok: false, _findings) with { Error = e.Message };
         }
     }
-
-    /// <summary>A firewall mark has none: the group's first is taken.</summary>
-    private static IPAddress? Address(DeclaredService declared) =>
-        declared.Key.Address ?? declared.Group.Resources.OfType<IpResource>().Select(r => IPAddress.Parse(r.Address)).FirstOrDefault();
 
     /// <summary>Who else says that the address is its own: by answering for it, or by asking for neighbours in its name, which they believe too.</summary>
     private void AskNeighbours(InterfaceAddress holder)
@@ -80,6 +85,7 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     {
         if (_answering.Count == 0 || Nobody(holder) is not { } nobody)
             return false;
+        _nobody = nobody;
         foreach (var (service, server) in _answering)
             IpvsProbe.Connect(ipvs, service, server, nobody, TimeSpan.Zero);
         return true;
@@ -97,49 +103,61 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
         var table = ipvs.Read().Table.Services.FirstOrDefault(s => s.Service.Key == declared.Key);
         if (table is null)
             Wrong($"{Service.Name} is not in the IPVS table. The node's status shows the kernel's error.");
-        if (Service.Protocol is not IpvsProtocol.Tcp)
+        foreach (var (server, key) in Service.RealServers.Zip(declared.Servers))
         {
-            Good($"{Service.Protocol} has no handshake, so the real servers cannot be tested.");
-            return;
-        }
-
-        foreach (var (server, key) in Service.RealServers.Zip(declared.Servers)
-            .Where(one => Only is null || Only == IpvsCompiler.ServerName(Service, one.First)))
-        {
-            if (table?.Destinations.FirstOrDefault(d => d.Key == key) is not { Weight: > 0 } destination)
-                Good($"{Name(key)} takes no new connections at the moment.");
-            else
-                AskServer(holder, server, destination);
+            if (Only is null || Only == IpvsCompiler.Endpoint(key))
+                AskServer(holder, server, takesClients: table?.Destinations.Any(d => d.Key == key && d.Weight > 0) == true);
         }
     }
 
-    private void AskServer(InterfaceAddress holder, RealServer server, IpvsDestination destination)
+    private void AskServer(InterfaceAddress holder, RealServer server, bool takesClients)
     {
-        // The way back of masquerading leads through the director, also from another network than the virtual address's.
-        var source = server.Forwarding is ForwardingMethod.Masq ? holder.Address : Own(holder)?.Address ?? holder.Address;
-        var port = declared.Key.Port != 0 ? declared.Key.Port : destination.Key.Port;
-        if (port == 0)
+        Sentence takesNone = $"{_test.NameOf(server)} takes no new connections at the moment.";
+        if (!takesClients && !ServerHealth.Candidates(Service).Contains(server))
         {
-            Good($"{destination.Key.Address} serves every port. Set a port in its check to test it.");
+            Good(takesNone);
             return;
         }
 
-        var name = Name(destination.Key);
-        var service = new IPEndPoint(holder.Address, port);
-        var result = IpvsProbe.Connect(ipvs, service, destination, source, AnswerTime);
-        switch (result.Answer)
+        // The director keeps a server that fails this test out of the table, so the test also tries those that are out.
+        var result = _test.Run(server, ServerTest.AnswerTime);
+        if (result.Outcome == ServerOutcome.Fails)
+            Wrong(result.Finding);
+        else if (!takesClients)
+            Good(takesNone);
+        else if (result.Outcome == ServerOutcome.Down && Service.Protocol != IpvsProtocol.Tcp)
+            Good($"{Service.Protocol} has no handshake, and {_test.NameOf(server)} does not answer TCP, so it cannot be tested.");
+        else if (result.Outcome == ServerOutcome.Down)
+            Wrong(result.Finding);
+        else
+            Good(result.Finding);
+
+        var repliesAsVip = server.Forwarding != ForwardingMethod.Masq && holder.Address.AddressFamily is AddressFamily.InterNetwork;
+        if (result.Outcome == ServerOutcome.Passes && repliesAsVip)
+            _answering.Add((ServerTest.TargetOf(declared, server)!, _test.DestinationOf(server)));
+    }
+
+    /// <summary>The test's SYN does not pass this node's firewall as a client's does, so only clients show that their way works.</summary>
+    private void JudgeClients(IPAddress vip)
+    {
+        const int mostEntries = 10_000;
+        const int leastHung = 5; // a port scan leaves fewer
+        var own = kernel.Addresses.List().Select(one => one.Address).ToHashSet();
+        var clients = ipvs.EnumerateConnections().Take(mostEntries)
+            .Where(one => one.Virtual.Address.Equals(vip) && (Service.Port == 0 || one.Virtual.Port == Service.Port))
+            .Where(one => one.Client.Port > 0 && !own.Contains(one.Client.Address) && !one.Client.Address.Equals(_nobody)).ToList();
+        var hung = clients.Count(one => one.State == "SYN_RECV");
+        HasServedClient = clients.Exists(one => one.State is not ("SYN_RECV" or "CLOSE" or "NONE"));
+        if (HasServedClient)
+            return;
+        if (hung >= leastHung)
         {
-            case ProbeAnswer.Accepted:
-                Good($"{name} answers requests to {holder.Address} after {result.Took.TotalMilliseconds:0.0} ms.");
-                if (destination.Forwarding is IpvsForwarding.Route or IpvsForwarding.Tunnel && holder.Address.AddressFamily is AddressFamily.InterNetwork)
-                    _answering.Add((service, destination));
-                break;
-            case ProbeAnswer.Refused:
-                Wrong($"{name} gets requests to {holder.Address} and refuses them: its service is down, or listens on another address than {holder.Address}.");
-                break;
-            default:
-                Wrong(Silence(server, destination, holder.Address, name));
-                break;
+            Wrong($"{hung} connections of clients hang in their handshake, and none has completed. Check the real servers' routes to the "
+                + $"clients, and this node's firewall. With gate or ipip, remove \"conntrack\".");
+        }
+        else
+        {
+            Good($"No client has completed a connection lately, so the way from the clients is untested. Connect from another machine.");
         }
     }
 
@@ -152,34 +170,6 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
         var last = BinaryPrimitives.ReadUInt32BigEndian(own.Address.GetAddressBytes()) | (uint.MaxValue >> own.PrefixLength);
         return Enumerable.Range(2, attempts).Select(i => new IPAddress(BinaryPrimitives.ReverseEndianness(last - (uint)i)))
             .FirstOrDefault(a => !kernel.Addresses.List().Any(o => o.Address.Equals(a)) && kernel.Announcer.WhoHas(holder.Interface, a, ArpTime).Count == 0);
-    }
-
-    /// <summary>e.g. <c>lvs-node (192.0.2.11:80)</c>.</summary>
-    private string Name(IpvsDestinationKey server) => nodes.TryGetValue(server.Address, out var node) ? $"{node} ({IpvsCompiler.Endpoint(server)})" : IpvsCompiler.Endpoint(server);
-
-    private static Sentence Silence(RealServer server, IpvsDestination destination, IPAddress address, string name)
-    {
-        if (!Connects(destination.Key))
-            return $"{name} does not answer, even on its own address: it is down, or a firewall blocks it.";
-        return server.Forwarding switch
-        {
-            ForwardingMethod.Masq => (Sentence)$"{name} answers on its own address, but its answers to clients do not come back through this director: its default gateway must be an address of the director.",
-            ForwardingMethod.Ipip => $"{name} answers on its own address, but not for {address} through the tunnel. Its tunnel device must be up, hold {address} and have rp_filter 0 or 2.{(destination is { TunnelType: IpvsTunnelType.Gre, TunnelChecksum: not IpvsTunnelChecksum.None } ? (Sentence)$" The kernel's gre0 takes no packets with checksums." : null)}",
-            _ => $"{name} answers on its own address, but not for {address}: the address is missing on lo of that server.",
-        };
-    }
-
-    private static bool Connects(IpvsDestinationKey server)
-    {
-        using var client = new Socket(server.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            return client.ConnectAsync(server.Address, server.Port).Wait(AnswerTime);
-        }
-        catch (AggregateException)
-        {
-            return false;
-        }
     }
 
     /// <summary>This node's own address beside the virtual one.</summary>

@@ -11,13 +11,14 @@ namespace ClusterPortal.Agent.Host.Directing;
 /// Decides what the table holds of a service, from its declaration, its checks and the clients that it already has. Deleting a server
 /// expires its connections, so a server whose connections are still needed gets weight 0 instead. For one thread.
 /// </summary>
-internal sealed class ServiceShaper(HealthMonitor health, Transitions transitions, RemovedServers removed)
+internal sealed class ServiceShaper(HealthMonitor health, Transitions transitions, RemovedServers removed, ServerAdmission admission)
 {
     /// <summary>How long a former owner keeps its connections: for the next owner to get them, or for a restart in place.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(3);
 
     private readonly UdpFlows _flows = new();
     private readonly Dictionary<string, Instant> _lingering = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _standingBy = new(StringComparer.Ordinal);
     private IpvsReading? _reading;
     private Instant _readAt = Instant.Past;
 
@@ -52,11 +53,13 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
     public IpvsServiceEntry Shape(
         DeclaredService declared, IpvsServiceEntry? before, IReadOnlySet<IPAddress>? standbyAddresses, Instant now, List<Drained> drained)
     {
-        var entry = IpvsCompiler.Compile(health.Weigh(declared.Service, before), (service, server) => health.IsUp(service, server, before));
+        var entry = Admitted(declared, before, now);
+        var takesOver = standbyAddresses is null && _standingBy.Remove(declared.Service.Name);
         entry = entry with { Destinations = [.. entry.Destinations, .. Undecided(declared, entry, before)] };
         entry = Bridged(declared, entry, before);
         if (standbyAddresses is { } own)
         {
+            _standingBy.Add(declared.Service.Name);
             var servers = entry.Destinations.Where(d => d.Key != declared.Fallback);
             if (!StandbyKeepsOthers(declared))
             {
@@ -68,8 +71,27 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
         }
 
         entry = transitions.Shape(declared, entry, before, key => Connections(declared, key), now, drained,
-            key => !declared.Service.Quiescent && HasFailed(declared, key));
+            key => !declared.Service.Quiescent && HasFailed(declared, key), takesOver);
         return WithHashFallback(_flows.Evict(declared, entry, before, key => HasFailed(declared, key), now));
+    }
+
+    /// <summary>The service with the servers that pass both their check and the self-test.</summary>
+    private IpvsServiceEntry Admitted(DeclaredService declared, IpvsServiceEntry? before, Instant now)
+    {
+        var weighed = health.Weigh(declared.Service, before);
+        var offered = IpvsCompiler.Compile(weighed with { Fallback = null }, (service, server) => health.IsUp(service, server, before));
+        var up = offered.Destinations.Where(d => d.Weight > 0).Select(d => d.Key).ToHashSet();
+        var withheld = admission.Review(declared, offered, wasInTable: before is not null, now);
+        if (withheld.Count == 0 && weighed.Fallback is null)
+            return offered;
+
+        // A check may end between the two compilations, and its server must not get clients without a review.
+        return IpvsCompiler.Compile(weighed, (service, server) =>
+        {
+            var key = IpvsCompiler.DestinationKey(service, server);
+            var getsNoClients = server.Drain || server.Weight == 0;
+            return getsNoClients ? health.IsUp(service, server, before) : up.Contains(key) && !withheld.Contains(key);
+        });
     }
 
     /// <summary>Without the flag, sh and mh refuse every client that hashes to a server with weight 0.</summary>
@@ -119,7 +141,7 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
         {
             CheckType.On => false,
             CheckType.Off => true,
-            _ => health.IsUp(declared.Service, server) == false,
+            _ => health.IsUp(declared.Service, server) == false || admission.IsBarred(declared, key),
         };
 
     private RealServer? Server(DeclaredService declared, IpvsDestinationKey key) =>

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Linux.Ipvs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 
@@ -34,7 +35,7 @@ public static class TableText
         // A service that the kernel refuses is shown too: empty, with the reason.
         var missing = services.All.Where(s => !there.Contains(s.Key) && refused(s.Key).Count > 0)
             .Select(s => IpvsCompiler.Compile(s.Service, (_, _) => true) with { Destinations = [] });
-        var rows = reading.Table.Services.Concat(missing)
+        var rows = reading.Table.Services.Where(s => !IpvsProbe.IsOwn(s.Service.Key)).Concat(missing)
             .Select(s => Service(services, reading, s)
                 with
             { Refused = [.. refused(s.Service.Key).Select(Sentence.Text)], ReadAt = readAt });

@@ -47,10 +47,11 @@ public sealed class Transitions(DirectorNotes notes)
     /// <param name="connections">How many connections a server still has, and since when that is known.</param>
     /// <param name="drained">Takes who has left.</param>
     /// <param name="hasFailed">Whether a draining server must leave at once.</param>
+    /// <param name="takesOver">As a standby, this director had left the other servers out. They need no slow start.</param>
     public IpvsServiceEntry Shape(
         DeclaredService declared, IpvsServiceEntry wanted, IpvsServiceEntry? before,
         Func<IpvsDestinationKey, (long Count, Instant At)> connections, Instant now, ICollection<Drained> drained,
-        Func<IpvsDestinationKey, bool>? hasFailed = null)
+        Func<IpvsDestinationKey, bool>? hasFailed = null, bool takesOver = false)
     {
         ArgumentNullException.ThrowIfNull(declared);
         ArgumentNullException.ThrowIfNull(wanted);
@@ -61,10 +62,11 @@ public sealed class Transitions(DirectorNotes notes)
         var old = before.Destinations.ToDictionary(d => d.Key);
         var draining = declared.Service.RealServers.Zip(declared.Servers).Where(p => p.First.Drain).Select(p => p.Second).ToHashSet();
         var result = new List<IpvsDestination>();
+        var starting = new Dictionary<IpvsDestinationKey, double>();
         foreach (var destination in wanted.Destinations)
         {
             if (!draining.Contains(destination.Key) || (destination.Weight > 0 && destination.Key != declared.Fallback))
-                result.Add(Returning(declared, destination, old.GetValueOrDefault(destination.Key)?.Weight ?? 0, now));
+                Add(destination);
             else if (old.ContainsKey(destination.Key) && Stays(destination.Key))
                 result.Add(destination);
         }
@@ -73,7 +75,16 @@ public sealed class Transitions(DirectorNotes notes)
         result.AddRange(before.Destinations.Where(d => !known.Contains(d.Key) && d.Key != declared.Fallback && Stays(d.Key)).Select(d => d with { Weight = 0 }));
         if (UnderWay)
             Forget(declared.Service.Name, except: result.Select(d => Place(declared, d.Key)).ToHashSet(StringComparer.Ordinal));
-        return wanted with { Destinations = result };
+        return SlowStart.Apply(wanted with { Destinations = result }, starting);
+
+        void Add(IpvsDestination server)
+        {
+            result.Add(server);
+            var returns = !takesOver && (old.GetValueOrDefault(server.Key)?.Weight ?? 0) == 0;
+            var progress = Progress(declared, server, returns, now);
+            if (progress < 1)
+                starting[server.Key] = progress;
+        }
 
         bool Stays(IpvsDestinationKey server)
         {
@@ -92,19 +103,21 @@ public sealed class Transitions(DirectorNotes notes)
 
     private static string Place(DeclaredService declared, IpvsDestinationKey server) => $"{declared.Service.Name} {IpvsCompiler.Endpoint(server)}";
 
-    private IpvsDestination Returning(DeclaredService declared, IpvsDestination destination, uint weightBefore, Instant now)
+    /// <summary>The part of the server's slow start that has passed; 1 if it has none.</summary>
+    private double Progress(DeclaredService declared, IpvsDestination server, bool returns, Instant now)
     {
-        var key = Place(declared, destination.Key);
+        var key = Place(declared, server.Key);
         _leaving.Remove(key); // the drain was undone
         var time = TimeSpan.FromSeconds(declared.Service.SlowStartSeconds ?? 0);
-        if (weightBefore == 0 && destination.Weight > 1 && time > TimeSpan.Zero)
+        var mayStartSlowly = server.Weight > 0 && server.Key != declared.Fallback && time > TimeSpan.Zero;
+        if (returns && mayStartSlowly)
             _returning.TryAdd(key, now.Ticks);
         if (!_returning.TryGetValue(key, out var began))
-            return destination;
+            return 1;
         var passed = now - new Instant(began);
-        if (destination.Weight > 1 && passed < time)
-            return destination with { Weight = (uint)Math.Max(1, destination.Weight * (passed / time)) };
+        if (mayStartSlowly && passed < time)
+            return passed / time;
         _returning.Remove(key);
-        return destination;
+        return 1;
     }
 }

@@ -27,7 +27,11 @@ internal sealed class HealthPart : IReportSource, IDisposable
         _verifier = host.VipClient is not { } open ? null
             : new(state.Node, open(), new(host.State, state.Disk), host.Time, state.Board.Changed, state.Log<VipVerifier>())
             {
-                Clients = new(state.Node, new LinuxTrafficReader()),
+                Clients = new(state.Node, new LinuxTrafficReader())
+                {
+                    OwnAddresses = () => director.OwnAddresses,
+                    SawServers = director.SeeTraffic,
+                },
                 Membership = () => state.Board.Latest,
             };
         Unserved = new(peers.NewClient(), report, state.Conditions.RaiseSoon);

@@ -110,14 +110,16 @@ public sealed class LinuxTrafficReader : ITrafficReader
         var lines = File.ReadLines(LinuxIpvs.ConnectionsFile).Take(MostConnections).ToList();
         var open = lines.Select(IpvsConnection.Parse).OfType<IpvsConnection>()
             .Where(one => one is { Protocol: "TCP", Client.Port: > 0 } && vips.Contains(one.Virtual.Address))
-            .Select(one => new ClientConnection(one.Virtual, one.Client, one.State switch
-            {
-                "SYN_RECV" => ConnectionProgress.Unconfirmed,
-                "ESTABLISHED" or "FIN_WAIT" or "TIME_WAIT" or "CLOSE_WAIT" or "LAST_ACK" => ConnectionProgress.Completed,
-                _ => ConnectionProgress.Idle,
-            }));
+            .Select(one => new ClientConnection(one.Virtual, one.Client, ProgressOf(one)) { RealServer = one.Destination });
         return _balanced.Next([.. open], isWhole: lines.Count < MostConnections);
     }
+
+    private static ConnectionProgress ProgressOf(IpvsConnection entry) => entry.State switch
+    {
+        "SYN_RECV" => ConnectionProgress.Unconfirmed,
+        "ESTABLISHED" or "FIN_WAIT" or "TIME_WAIT" or "CLOSE_WAIT" or "LAST_ACK" => ConnectionProgress.Completed,
+        _ => ConnectionProgress.Idle,
+    };
 
     private static unsafe ClientConnection Read(NetlinkMessage message, out TcpInfo info)
     {
@@ -131,7 +133,7 @@ public sealed class LinuxTrafficReader : ITrafficReader
 
         var progress = info switch
         {
-            _ when socket.State == SynReceived => ConnectionProgress.Unconfirmed,
+            _ when socket.State == SynReceived => ConnectionProgress.Opening,
 
             // The host's own firewall causes a back-off without retransmissions. So does a slow reader, but only with a full window.
             { Retransmits: >= 2 } or { BackOff: >= 2, Acknowledged: < 8_192 } => ConnectionProgress.Stalled,

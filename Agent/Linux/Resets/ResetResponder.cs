@@ -34,7 +34,8 @@ public sealed unsafe class ResetResponder : IDisposable
         ArgumentNullException.ThrowIfNull(addresses);
         try
         {
-            Configure((FileDescriptor)_socket.Handle, Filter(addresses));
+            Configure((FileDescriptor)_socket.Handle);
+            _socket.Filter(Filter(addresses), Asked);
             _socket.Listen(interfaceIndex, everyType, Asked);
             _waiter = new(capacity: 1);
         }
@@ -74,18 +75,12 @@ public sealed unsafe class ResetResponder : IDisposable
         ];
     }
 
-    private static void Configure(FileDescriptor socket, SocketFilterStep[] program)
+    private static void Configure(FileDescriptor socket)
     {
-        const int socketLevel = 1, attachFilter = 26; // SOL_SOCKET, SO_ATTACH_FILTER
         const int packetLevel = 263, direct = 20, ignoreOutgoing = 23; // SOL_PACKET, PACKET_QDISC_BYPASS, PACKET_IGNORE_OUTGOING
         var on = 1;
         Errno.OrThrow(Libc.SetOption(socket, packetLevel, direct, &on, sizeof(int)), Asked);
         _ = Libc.SetOption(socket, packetLevel, ignoreOutgoing, &on, sizeof(int)); // saves a copy of each packet since Linux 4.20
-        fixed (SocketFilterStep* steps = program)
-        {
-            var filter = new SocketFilter((ushort)program.Length, (nint)steps);
-            Errno.OrThrow(Libc.SetOption(socket, socketLevel, attachFilter, &filter, (uint)sizeof(SocketFilter)), Asked);
-        }
     }
 
     private void Run(int interfaceIndex, Func<IPEndPoint, bool> resets)

@@ -33,7 +33,6 @@ public class LvsRecipe : Recipe
             Check = answers.Get(Check) is { Length: > 0 } path
                 ? new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = path }
                 : new HealthCheck(),
-            ClientCheck = Number(answers.Get(Port)) > 0 ? DefaultClientChecks.Connect : null,
             RealServers =
             [
                 .. Servers(answers).Select(s => new RealServer

@@ -65,26 +65,43 @@ internal static class ServedRules
         var observers = alike.SelectMany(one => one.FailsFor.Concat(one.LossyFor)).Distinct(StringComparer.Ordinal).ToList();
         var kind = first.Service is null ? SubjectKind.Group : SubjectKind.Service;
         var subject = first.Service ?? first.Group;
-        var isOwnersWord = alike.TrueForAll(one => one.IsOwnersWord);
-        var isOnlyPing = !isDown && alike.TrueForAll(one => one is { LacksOnlyPing: true, LossyFor: [] });
+        var fault = alike.TrueForAll(one => one.Fault == first.Fault) ? first.Fault : ServedFault.Other;
         return new(isDown ? ProblemCode.NotServed : ProblemCode.PartlyServed, isDown ? Critical : Warning, kind, subject,
             isDown ? (Sentence)$"{what} is not served. {Sentence.Reported(first.Message)}"
                 : first.State == ServedState.Unverified ? (Sentence)$"{what} may not be served. {Sentence.Reported(first.Message)}"
                 : $"{what} is only partly served. {Sentence.Reported(first.Message)}",
-            isOwnersWord && isDown ? ProblemRemedies.EqualRoutes
-                : isOwnersWord ? ProblemRemedies.CheckReturnPath(Some(owners))
-                : first.Evidence == ServedEvidence.Traffic ? ProblemRemedies.AdmitObservers(Some(observers), first.Group)
-                : first.State == ServedState.Served ? ProblemRemedies.CheckObserver(Some(observers))
-                : owners.Count > 0 ? ProblemRemedies.CheckOwner(Some(owners)) : ProblemRemedies.FixCauses)
+            Remedy(first, fault, owners, observers))
         {
             Nodes = isDown ? owners : observers,
             Since = isDown ? alike.Min(one => one.Since) : null,
             Data = [("address", first.Address), ("group", first.Group), ("service", first.Service), ("observers", Names(observers)),
-                ("reason", isOwnersWord ? (isDown ? "no-route" : "stalls") : isOnlyPing ? StatusCheck.NoPing : null)],
+                ("reason", Reason(fault, isDown))],
             Suspects = [.. known.Where(cause => isDown ? Explains(cause, first, owners, view) : IsOn(cause, observers))
                 .Select(c => c.Key)],
         };
     }
+
+    private static string? Reason(ServedFault fault, bool isDown) => fault switch
+    {
+        ServedFault.NoRoute when isDown => "no-route",
+        ServedFault.NoRoute or ServedFault.Stalls => "stalls",
+        ServedFault.NoPing => StatusCheck.NoPing,
+        ServedFault.ClosedPort => "closed-port",
+        _ => null,
+    };
+
+    private static Sentence Remedy(ServedStatus status, ServedFault fault, List<string> owners, List<string> observers) => fault switch
+    {
+        ServedFault.NoRoute when status.State == ServedState.NotServed => ProblemRemedies.EqualRoutes,
+        ServedFault.Stalls when status.State == ServedState.NotServed => ProblemRemedies.CheckForwarding(Some(owners)),
+        ServedFault.Stalls when status.StalledServers.Count > 0 => ProblemRemedies.CheckStalledServer(Some(status.StalledServers)),
+        ServedFault.NoRoute or ServedFault.Stalls => ProblemRemedies.CheckReturnPath(Some(owners)),
+        ServedFault.ClosedPort => ProblemRemedies.OpenPort(status.Group),
+        _ when status.Evidence == ServedEvidence.Traffic => ProblemRemedies.AdmitObservers(Some(observers), status.Group),
+        _ when status.State == ServedState.Served => ProblemRemedies.CheckObserver(Some(observers)),
+        _ when owners.Count > 0 => ProblemRemedies.CheckOwner(Some(owners)),
+        _ => ProblemRemedies.FixCauses,
+    };
 
     /// <summary>Whatever is wrong with the group, the service or the owner, so that a new rule needs no entry here.</summary>
     private static bool Explains(Finding cause, ServedStatus outage, List<string> owners, ClusterView view) => cause.Kind switch

@@ -65,14 +65,19 @@ internal static class ServiceRules
         {
             var (first, used) = (server.First().Check, server.Select(found => found.Check.Service));
             var isDrained = declared.Contains(server.Key) && declared[server.Key].All(s => s.Drain);
+            var failsSelfTest = first.FailsSelfTest == true;
+            var message = failsSelfTest
+                ? (Sentence)$"Real server {server.Key} of {Some(used)} fails the self-test: {KeyedText.OrLegacy(first.Detail)}"
+                : $"Real server {server.Key} of {Some(used)} is down: {KeyedText.OrLegacy(first.Detail)}";
             yield return new(ProblemCode.ServerDown, isDrained ? Info : Warning, SubjectKind.RealServer, server.Key,
-                $"Real server {server.Key} of {Some(used)} is down: {KeyedText.OrLegacy(first.Detail)}",
-                ProblemRemedies.StartServer)
+                message, failsSelfTest ? ProblemRemedies.PrepareServer : ProblemRemedies.StartServer)
             {
                 Nodes = [.. server.Select(found => found.Report.Node).Distinct(StringComparer.Ordinal)],
                 Since = server.Min(found => view.OnPortalClock(found.Report, found.Check.Since)),
                 Data = [("service", first.Service)],
-                Action = new(OperationKind.RunCheck, Service: first.Service, RealServer: server.Key),
+                Action = failsSelfTest
+                    ? new(OperationKind.SelfTest, Service: first.Service)
+                    : new(OperationKind.RunCheck, Service: first.Service, RealServer: server.Key),
                 Suspects = declared[server.Key].Take(1).Select(hosts.Of).OfType<string>().SelectMany(Absence),
                 EndsWithCause = true,
             };

@@ -147,7 +147,7 @@ internal static class VerdictRules
             ProblemCode.ServiceDead => (problem.Code, [("service", subject), ("reason", data["reason"])]),
             ProblemCode.NodePartitioned => (VerdictWord.Split, [nodes]),
             ProblemCode.NotServed when data.TryGetValue("reason", out var why) =>
-                (problem.Code, [("what", data["address"]), ("nodes", data["observers"]), ("reason", why)]),
+                (problem.Code, [("what", why == "stalls" ? subject : data["address"]), ("nodes", data["observers"]), ("reason", why)]),
             ProblemCode.PartlyServed when data.TryGetValue("reason", out var why) => Degraded(why, ("what", subject), nodes),
             ProblemCode.NotServed =>
                 (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),

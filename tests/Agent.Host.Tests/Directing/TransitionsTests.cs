@@ -58,6 +58,26 @@ public sealed class TransitionsTests
         Assert.False(_transitions.UnderWay);
     }
 
+    [Theory]
+    [InlineData("wlc", 1, 1, "wrr", 5, 10)]
+    [InlineData("wlc", 2, 30, "wrr", 10, 300)]
+    [InlineData("sed", 100, 50, "wrr", 50, 50)]
+    [InlineData("lc", 100, 7, "wrr", 5, 10)]
+    [InlineData("rr", 1, 1, "wrr", 5, 10)]
+    [InlineData("mh", 100, 100, "mh", 50, 100)]
+    public void Half_way_through_its_slow_start_a_server_gets_half_its_share(
+        string scheduler, int weight, int otherWeight, string meanwhile, uint half, uint other)
+    {
+        var service = Service(drain: false) with { SlowStartSeconds = 10, Scheduler = scheduler };
+        var servers = service.RealServers;
+        service = service with { RealServers = [servers[0] with { Weight = weight }, servers[1] with { Weight = otherWeight }] };
+        Step(service, failed: true);
+        Assert.Equal([half, other], Step(service, seconds: 5));
+        Assert.Equal(meanwhile, _table!.Service.Scheduler);
+        Assert.Equal([(uint)weight, (uint)otherWeight], Step(service, seconds: 5));
+        Assert.Equal(scheduler, _table.Service.Scheduler);
+    }
+
     [Fact]
     public void A_drained_server_that_fails_leaves_at_once_and_nothing_is_under_way()
     {

@@ -49,6 +49,49 @@ public sealed class TrafficWatchTests
         Assert.Null(owner.Wait(15));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(0, true)]
+    public void Idle_connections_in_SYN_RECV_are_no_stall_while_other_clients_complete_theirs(int answered, bool stalls)
+    {
+        using var owner = new Owner();
+        var idle = Enumerable.Range(1, 20).Select(port => Client(port) with { Progress = ConnectionProgress.Opening }).ToList();
+        owner.Read([.. idle, .. Enumerable.Range(1_000, answered).Select(port => Client(port))]);
+        Assert.Equal(stalls, owner.Read([.. idle.Select(one => one with { IsNew = false })])!.Stalls);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(30)]
+    public void A_real_server_whose_handshakes_hang_is_named_however_many_others_work(int working)
+    {
+        using var owner = new Owner();
+        Balance(owner, seconds: 3, working);
+        Assert.Equal(["192.0.2.200:80"], owner.Servers.Where(one => !one.Completes).Select(one => one.Server.ToString()));
+        Assert.Equal(working, owner.Servers.Count(one => one.Completes));
+        Assert.DoesNotContain(owner.Watch.Traffic, one => one.Stalls);
+        Balance(owner, seconds: 4, working);
+        Assert.Equal("192.0.2.200:80", Assert.Single(owner.Watch.Traffic, one => one.Stalls).RealServer);
+        owner.Wait(21);
+        Assert.Empty(owner.Watch.Traffic);
+    }
+
+    [Fact]
+    public void One_client_a_second_is_enough_to_show_that_no_balanced_connection_completes()
+    {
+        using var owner = new Owner();
+        Balance(owner, seconds: 7, working: 0);
+        Assert.Contains(owner.Watch.Traffic, one => one is { RealServer: null, Stalls: true, Completes: false });
+    }
+
+    [Fact]
+    public void The_directors_own_tests_are_no_clients()
+    {
+        using var owner = new Owner();
+        Balance(owner, seconds: 10, working: 0, from: Owner.OtherAddress);
+        Assert.Empty(owner.Watch.Traffic);
+    }
+
     [Fact]
     public void A_lost_route_to_recent_clients_counts_until_it_returns_and_a_ban_does_not()
     {
@@ -75,6 +118,20 @@ public sealed class TrafficWatchTests
         Assert.DoesNotContain(owner.Watch.Routes!, route => route.IsNeeded);
     }
 
+    /// <summary>Each second, one new client goes to each working real server, and one to a server that never answers.</summary>
+    private static void Balance(Owner owner, int seconds, int working, string from = Far)
+    {
+        var hanging = new List<ClientConnection>();
+        for (var second = 0; second < seconds; second++)
+        {
+            var opened = To(200) with { Progress = ConnectionProgress.Unconfirmed };
+            owner.Read([.. hanging, opened, .. Enumerable.Range(21, working).Select(To)]);
+            hanging.Add(opened with { IsNew = false });
+        }
+
+        ClientConnection To(int server) => Client(++owner.LastPort, from) with { RealServer = IPEndPoint.Parse($"192.0.2.{server}:80") };
+    }
+
     private static ClientConnection Client(int port, string address = Far) =>
         new(IPEndPoint.Parse("192.0.2.100:80"), new(IPAddress.Parse(address), port), ConnectionProgress.Completed)
         {
@@ -84,6 +141,8 @@ public sealed class TrafficWatchTests
 
     private sealed class Owner : ITrafficReader
     {
+        public const string OtherAddress = "203.0.113.11";
+
         private readonly TestedVip _vip = new("192.0.2.100");
         private ClientConnection[] _open = [];
         private Instant _now = new(TimeSpan.TicksPerDay);
@@ -91,16 +150,25 @@ public sealed class TrafficWatchTests
         public Owner()
         {
             _vip.Follow("a", _now);
-            Watch = new("a", this);
+            Watch = new("a", this)
+            {
+                OwnAddresses = () => new HashSet<IPAddress> { IPAddress.Parse(OtherAddress) },
+                SawServers = servers => Servers = servers,
+            };
             Watch.Follow(new()
             {
                 Name = "lab",
                 Nodes = [new() { Name = "a", Roles = [NodeRole.Director] }, new() { Name = "b", Addresses = [new("lan", "192.0.2.12")] }],
                 Groups = [new() { Name = "web", Resources = [new IpResource { Name = "vip", Address = _vip.Text }] }],
+                VirtualServices = [new() { Name = "http", Address = _vip.Text, Port = 80 }],
             }, [_vip]);
         }
 
         public TrafficWatch Watch { get; }
+
+        public IReadOnlyList<ServerTraffic> Servers { get; private set; } = [];
+
+        public int LastPort { get; set; }
 
         public HostRoute[] Table { get; set; } = [Link, Default];
 
@@ -108,7 +176,7 @@ public sealed class TrafficWatchTests
         {
             _open = open;
             Watch.Read([_vip], _now += TimeSpan.FromSeconds(1));
-            return Watch.Traffic.SingleOrDefault();
+            return Watch.Traffic.SingleOrDefault(one => one.RealServer is null);
         }
 
         public TrafficReport? Wait(int seconds) => Enumerable.Range(0, seconds).Select(_ => Read()).ToList()[^1];

@@ -124,7 +124,7 @@ public sealed class ReportedFaultTests
             "ConditionReport: Group Name Kind Weight Since", "FenceReport: Device At", "PreflightFinding: Check",
             "VipObservation: Group Test Addresses Service OnLink Since AnsweredAt Port Shows Owner MeasuresDowntime",
             "ClientTest: Neighbour Echo Check",
-            "TrafficReport: Group Address Port",
+            "TrafficReport: Group Address Port RealServer",
         ]),
         ("It is a good state.",
         [
@@ -144,7 +144,8 @@ public sealed class ReportedFaultTests
         ("It explains a fault that another field reports.",
         [
             "GroupReport: FailedResource FailedAtUptimeMs", "PlacementReport: WaitingOn WaitRemainingMs Cause Remedies",
-            "CandidateReport: Condition", "CheckReport: Detail Said", "PeeringReport: State Bfd", "CloudReport: Detail",
+            "CandidateReport: Condition", "CheckReport: Detail Said FailsSelfTest", "PeeringReport: State Bfd",
+            "CloudReport: Detail",
             "ResourceReport: Detail", "ConditionReport: Detail", "FenceReport: Detail", "PreflightFinding: Detail",
         ]),
         ("The node is no observer. If no other is, the VIP is unverified for this reason.",
@@ -157,7 +158,7 @@ public sealed class ReportedFaultTests
         ("The rule for sync-unheard compares it between two reports. VipDeliveryTests shows that.", ["TableReport: SyncUnheard"]),
         ("It is weighed against other nodes' reports. ServedEvidenceTests shows that.",
         [
-            "VipObservation: Failure", "TrafficReport: Completes Delivers", "NodeReport: Routes",
+            "VipObservation: Failure Rejected", "TrafficReport: Completes Delivers", "NodeReport: Routes",
             "ServedEvidence: Neighbour Ping Traffic Port HealthPath Check", "TestFailure: Unreachable Refused NoAnswer Error",
         ]),
         ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted", "CopyReport: Replicating NeededStandbys"]),

@@ -49,7 +49,14 @@ public static class CheckRunner
         }
         return new CheckOutcome(ok, detail, time.GetElapsedTime(began), attempt.Heard, attempt.CertificateEnds,
             counts)
-        { Weight = attempt.Weight, HttpStatus = attempt.HttpStatus, Failure = FailureOf(attempt, cause) };
+        {
+            Weight = attempt.Weight,
+            HttpStatus = attempt.HttpStatus,
+            Failure = FailureOf(attempt, cause),
+
+            // "Administratively prohibited" becomes EHOSTUNREACH with IPv4, and EACCES with IPv6.
+            IsRejected = cause is SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.AccessDenied },
+        };
     }
 
     /// <summary>A server that hangs up without a word may only expect another protocol first, such as a PROXY header.</summary>
@@ -74,7 +81,6 @@ public static class CheckRunner
         CheckType.Ping => PingAsync(attempt),
         CheckType.Command => CommandCheck.RunAsync(attempt),
         CheckType.Negotiate when negotiate => NegotiateAsync(attempt),
-        CheckType.Connect when attempt.Target.IsHalfOpen => HalfOpenCheck.RunAsync(attempt),
         // As ldirectord: there is nothing to connect to with UDP.
         _ => attempt.Target.Protocol == IpvsProtocol.Udp ? PingAsync(attempt) : ConnectAsync(attempt),
     };

@@ -50,7 +50,7 @@ public sealed class HealthMonitor : IAsyncDisposable
         Volatile.Write(ref _watches, now);
         Volatile.Write(ref _pools, services.ToDictionary(s => s.Name, s => new ServicePool(s, _pools.GetValueOrDefault(s.Name)), StringComparer.Ordinal));
         foreach (var pool in _pools.Values)
-            pool.Count(_around.Events, IsUp);
+            pool.Count(_around.Events, Serves);
         foreach (var (key, watch) in before)
         {
             if (now.GetValueOrDefault(key) != watch)
@@ -92,6 +92,13 @@ public sealed class HealthMonitor : IAsyncDisposable
     /// <summary>Whether a real server answers; null: not known yet.</summary>
     public bool? IsUp(VirtualService service, RealServer server) => Find(service, server)?.IsUp;
 
+    /// <summary>Shows in its report and events that a server which passes its check gets no clients, or that this has ended.</summary>
+    internal void Withhold(VirtualService service, RealServer server, Withholding? reason)
+    {
+        Find(service, server)?.Withhold(reason);
+        Changed(service.Name);
+    }
+
     /// <summary>The clock of <see cref="IsDecided"/>.</summary>
     internal long Now => _around.Time.GetElapsedTime(0).Ticks;
 
@@ -132,6 +139,12 @@ public sealed class HealthMonitor : IAsyncDisposable
         return Volatile.Read(ref _watches).GetValueOrDefault((service.Name, IpvsCompiler.ServerName(service, server)));
     }
 
+    private bool? Serves(VirtualService service, RealServer server)
+    {
+        var watch = Find(service, server);
+        return watch is { FailsSelfTest: true } ? false : watch?.IsUp;
+    }
+
     private ServerWatch Watch(CheckTarget target, ServerWatch? before)
     {
         ServerWatch watch = ConnectWatch.Suits(target) ? new ConnectWatch(target, _around, _rounds)
@@ -146,11 +159,12 @@ public sealed class HealthMonitor : IAsyncDisposable
     private bool HasOthers(ServerWatch watch) =>
         Volatile.Read(ref _pools).GetValueOrDefault(watch.Target.Service) is { Service: var service }
         && service.RealServers.Any(r =>
-        r is { Weight: > 0, Drain: false } && Find(service, r) is { IsUp: true, InDoubt: false } other && other != watch);
+        r is { Weight: > 0, Drain: false } && Find(service, r) is { IsUp: true, InDoubt: false, FailsSelfTest: false } other
+        && other != watch);
 
     private void Changed(string service)
     {
         _changed(service);
-        Volatile.Read(ref _pools).GetValueOrDefault(service)?.Count(_around.Events, IsUp);
+        Volatile.Read(ref _pools).GetValueOrDefault(service)?.Count(_around.Events, Serves);
     }
 }

@@ -24,12 +24,16 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     private bool _presumedDown;
     private int? _weight;
     private NodeLoss? _loss;
+    private volatile Withholding? _withheld;
+    private DateTimeOffset? _withheldSince;
     private volatile LossInquiry? _inquiry;
 
     public CheckTarget Target => target;
 
     /// <value>Its node was just lost, and it has not answered since.</value>
     public bool InDoubt => _inquiry is { Pending: true };
+
+    public bool FailsSelfTest => _withheld is { HasFailed: true };
 
     /// <value>How long the last attempt took; null: it failed, or there was none.</value>
     public TimeSpan? LastSuccessTook
@@ -67,7 +71,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         {
             lock (_lock)
             {
-                return new CheckReport
+                var report = new CheckReport
                 {
                     Service = target.Service,
                     RealServer = target.Name,
@@ -80,6 +84,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
                     Said = _last.Ok || _last.Said is null or "" ? null : _last.Said,
                     CertificateEnds = _last.CertificateEnds,
                 };
+                return _withheld is { } reason && _counter.IsUp is true ? reason.ApplyTo(report, _withheldSince) : report;
             }
         }
     }
@@ -113,7 +118,30 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         if (before is null)
             return;
         lock (before._lock)
+        {
             (_counter, _last, _since, _at, _weight) = (before._counter, before._last, before._since, before._at, before._weight);
+            _withheld = before._withheld;
+            _withheldSince = before._withheldSince;
+        }
+    }
+
+    /// <param name="reason">Null: its check alone decides.</param>
+    public void Withhold(Withholding? reason)
+    {
+        var hadFailed = FailsSelfTest;
+        CheckOutcome last;
+        lock (_lock)
+        {
+            if (reason?.HasFailed != _withheld?.HasFailed)
+                _withheldSince = around.Time.GetUtcNow();
+            _withheld = reason;
+            last = _last;
+        }
+
+        if (reason is { HasFailed: true } && !hadFailed)
+            Tell(EventKind.CheckFailed, EventSeverity.Warning, reason.Detail);
+        else if (reason is null && hadFailed && last.Ok)
+            Tell(EventKind.CheckRecovered, EventSeverity.Info, last.Detail);
     }
 
     /// <summary>Asks it from now on: the first time at once.</summary>
@@ -198,13 +226,14 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         if (after.IsUp == before.IsUp && !reweighted)
             return;
         if (after.IsUp is false && before.IsUp is not false)
-            around.Events.Emit(EventKind.CheckFailed, EventSeverity.Warning, ("service", target.Service), ("server", target.Name),
-                ("detail", Sentence.Text(outcome.Detail)));
+            Tell(EventKind.CheckFailed, EventSeverity.Warning, outcome.Detail);
         else if (after.IsUp is true && before.IsUp is false)
-            around.Events.Emit(EventKind.CheckRecovered, EventSeverity.Info, ("service", target.Service), ("server", target.Name),
-                ("detail", Sentence.Text(outcome.Detail)));
+            Tell(EventKind.CheckRecovered, EventSeverity.Info, outcome.Detail);
         around.Changed(target.Service);
     }
+
+    private void Tell(string kind, EventSeverity severity, Sentence detail) =>
+        around.Events.Emit(kind, severity, ("service", target.Service), ("server", target.Name), ("detail", Sentence.Text(detail)));
 
     private void SayCertificate(DateTimeOffset? ends, DateTimeOffset now)
     {

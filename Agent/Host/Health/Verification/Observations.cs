@@ -64,6 +64,7 @@ internal sealed class Observations(TimeProvider time)
             Port = check?.Target is { Protocol: IpvsProtocol.Tcp, Server.Port: > 0 and var port } ? port : null,
             Shows = state == ObservationState.Answered ? record.Last?.Shows : null,
             Failure = state == ObservationState.Failed ? record.Last?.Failure : null,
+            Rejected = state == ObservationState.Failed && record.Last is { IsRejected: true } ? true : null,
             Owner = state == ObservationState.Failed ? vip.Owner : null,
             Worked = record.Worked && !(record == vip.Echo && vip.IsPingUnproven),
             LinkSilent = isSilent,

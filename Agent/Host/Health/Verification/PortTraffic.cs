@@ -11,7 +11,7 @@ internal sealed class PortTraffic(bool isTls)
     /// <summary>A proxy's error page fits into one packet. With TLS, the certificates count too.</summary>
     private readonly ulong _largestError = isTls ? 12_000u : 1_500u;
 
-    /// <summary>A port scan and a client that has gone leave a few, and a standby director's half-open test up to one a second.</summary>
+    /// <summary>A port scan and a client that has gone leave a few.</summary>
     private const int LeastStalls = 7;
 
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(6.5);
@@ -20,19 +20,30 @@ internal sealed class PortTraffic(bool isTls)
     /// <summary>Behind a dead gateway, the kernel drops the waiting connections in waves.</summary>
     private static readonly TimeSpan LongestLull = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<IPEndPoint, (Instant At, ConnectionProgress Progress, int Weight)> _young = [];
+    /// <summary>Each real server gets only a part of the clients.</summary>
+    private static readonly TimeSpan LongestServerLull = TimeSpan.FromSeconds(20);
+
+    private readonly Dictionary<IPEndPoint, YoungConnection> _young = [];
     private readonly Recurrence _completed = new(), _delivered = new();
+    private readonly HandshakeRun _balanced = new(LongestLull);
+    private readonly Dictionary<IPEndPoint, HandshakeRun> _servers = [];
     private Instant _stalledAt = Instant.Past;
+
+    /// <value>The real servers that have had clients lately.</value>
+    public IReadOnlyDictionary<IPEndPoint, HandshakeRun> Servers => _servers;
 
     /// <param name="isRouted">The client is behind a router, so it is hardly a node that tests from another of its addresses.</param>
     public void Note(ClientConnection one, bool isRouted, Instant now)
     {
         if (one.IsNew)
-            _young[one.Client] = (now, one.Progress, one.Weight);
-        if (!_young.TryGetValue(one.Client, out var known) || known.Progress == ConnectionProgress.Stalled)
+            _young[one.Client] = new(now, one.Progress, one.Weight, Hangs: false);
+        if (!_young.TryGetValue(one.Client, out var known) || known.IsStalled)
             return;
-        var hangs = one.Progress == ConnectionProgress.Unconfirmed && now - known.At >= LongestHandshake;
-        _young[one.Client] = (known.At, hangs ? ConnectionProgress.Stalled : one.Progress, known.Weight);
+        var isWaiting = one.Progress is ConnectionProgress.Opening or ConnectionProgress.Unconfirmed;
+        known = known with { Progress = one.Progress, Hangs = isWaiting && now - known.At >= LongestHandshake };
+        _young[one.Client] = known;
+        if (one.RealServer is { } server)
+            NoteHandshake(server, known);
         if (one.Progress != ConnectionProgress.Completed)
             return;
         _completed.Note(known.At, isRouted);
@@ -40,19 +51,73 @@ internal sealed class PortTraffic(bool isTls)
             _delivered.Note(known.At, isRouted);
     }
 
-    public TrafficReport Report(TestedVip vip, int port, Instant now)
+    /// <summary>The port's own report, and one for each real server whose clients stall.</summary>
+    public List<TrafficReport> Report(TestedVip vip, int port, Instant now)
+    {
+        Forget(now);
+        var empty = new TrafficReport(vip.Group, vip.Text, port);
+        var whole = empty with
+        {
+            Completes = _completed.GoesOn(now) && !_balanced.IsStalled,
+            Delivers = _delivered.GoesOn(now),
+            Stalls = ManyStall(now) || _balanced.IsStalled,
+        };
+        var stalled = _servers.Where(server => server.Value.IsStalled);
+        return [whole, .. stalled.Select(server => empty with { RealServer = server.Key.ToString(), Stalls = true })];
+    }
+
+    private void NoteHandshake(IPEndPoint server, YoungConnection connection)
+    {
+        if (!_servers.TryGetValue(server, out var run))
+        {
+            run = new HandshakeRun(LongestServerLull);
+            _servers[server] = run;
+        }
+
+        if (connection.Hangs)
+        {
+            run.NoteHung(connection.At);
+            _balanced.NoteHung(connection.At);
+        }
+        else if (connection.Progress == ConnectionProgress.Completed)
+        {
+            run.NoteCompleted(connection.At);
+            _balanced.NoteCompleted(connection.At);
+        }
+    }
+
+    private void Forget(Instant now)
     {
         foreach (var (client, _) in _young.Where(one => now - one.Value.At > Watched))
             _young.Remove(client);
-        var stalled = _young.Values.Count(one => one.Progress == ConnectionProgress.Stalled);
-        var isLargeShare = 4 * stalled >= _young.Values.Where(one => one.Progress == ConnectionProgress.Completed).Sum(one => one.Weight);
-        _stalledAt = isLargeShare && stalled >= LeastStalls ? now : _stalledAt;
-        return new(vip.Group, vip.Text, port)
+        _balanced.Advance(now);
+        foreach (var (server, run) in _servers)
         {
-            Completes = _completed.GoesOn(now),
-            Delivers = _delivered.GoesOn(now),
-            Stalls = isLargeShare && now < _stalledAt + LongestLull,
-        };
+            run.Advance(now);
+            if (run.IsIdle(now))
+                _servers.Remove(server);
+        }
+    }
+
+    private bool ManyStall(Instant now)
+    {
+        var completed = _young.Values.Where(one => one.Progress == ConnectionProgress.Completed).Sum(one => one.Weight);
+        var stalled = _young.Values.Count(one => one.IsStalled);
+
+        // While other clients complete connections, a socket that stays in SYN_RECV is most likely a browser's spare connection.
+        if (completed == 0)
+            stalled += _young.Values.Count(one => one is { Hangs: true, Progress: ConnectionProgress.Opening });
+        var isLargeShare = 4 * stalled >= completed;
+        if (isLargeShare && stalled >= LeastStalls)
+            _stalledAt = now;
+        return isLargeShare && now < _stalledAt + LongestLull;
+    }
+
+    /// <param name="At">When it was first seen.</param>
+    /// <param name="Hangs">It has waited for the client's acknowledgement for longer than a handshake takes.</param>
+    private readonly record struct YoungConnection(Instant At, ConnectionProgress Progress, int Weight, bool Hangs)
+    {
+        public bool IsStalled => Progress == ConnectionProgress.Stalled || (Hangs && Progress == ConnectionProgress.Unconfirmed);
     }
 
     /// <summary>Steady traffic is missed after seconds, and sparse traffic only after three of its usual pauses.</summary>

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Model;
@@ -36,18 +34,17 @@ internal sealed class RunningCheck
         var hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(check.Check, ContractJson.Default.HealthCheck));
         (Service, _interval, _isDeclared) = (check.Service?.Name, check.Interval, isDeclared);
         var roles = topology.Nodes.FirstOrDefault(one => one.Name == node)?.Roles ?? [];
-        var balanced = Balanced(check, topology);
+        var balanced = check.BalancedBy(topology);
 
         // IPVS also balances the connections that its own host opens, and a standby director keeps its table.
         var hasTable = balanced.Count > 0 && roles.Contains(NodeRole.Director);
-        Target = TargetOf(check, topology, hasTable);
+        Target = TargetOf(check, topology);
         Record = new($"{check.Address} check {Service} {Target.Protocol} {check.Port} {Convert.ToHexString(hash, 0, 4)}",
             ClientTest.Check);
-        if (hasTable && Target is not
-            { Check.Type: CheckType.Connect, Protocol: IpvsProtocol.Tcp, Server.AddressFamily: AddressFamily.InterNetwork })
+        if (hasTable)
             Obstacle = $"its own IPVS table would take the connection";
         else if (roles.Contains(NodeRole.RealServer)
-            && balanced.Exists(s => s.RealServers.Any(r => r.Forwarding == ForwardingMethod.Masq)))
+            && balanced.Any(s => s.RealServers.Any(r => r.Forwarding == ForwardingMethod.Masq)))
             Obstacle = $"behind NAT, the replies to a real server bypass the director";
     }
 
@@ -65,14 +62,13 @@ internal sealed class RunningCheck
     public RunningCheck? Wakes { get; set; }
 
     /// <summary>A slow page may take the whole timeout. A connection may not, because that would delay the alarm for a firewall.</summary>
-    public static CheckTarget TargetOf(ClientCheck client, ClusterTopology topology, bool isHalfOpen)
+    public static CheckTarget TargetOf(ClientCheck client, ClusterTopology topology)
     {
         var connectMs = Math.Min(client.Check.TimeoutMs, Math.Max(1_800, topology.Timing.DeadtimeMs));
         var check = client.Check.Type is CheckType.Connect or CheckType.Ping ? client.Check with { TimeoutMs = connectMs } : client.Check;
         var service = client.Service ?? new() { Name = client.Group.Name, Address = client.Address, Port = client.Port };
         return new(service, new() { Address = client.Address, Port = client.Port, Check = check })
         {
-            IsHalfOpen = isHalfOpen,
             ConnectTimeoutMs = connectMs,
         };
     }
@@ -116,7 +112,7 @@ internal sealed class RunningCheck
             return;
         }
 
-        Record.Note(began, now, outcome.Ok ? new(null, Shows: Shown(outcome)) : new(outcome.Failure, outcome.Detail), grace);
+        Record.Note(began, now, outcome.Ok ? new(null, Shows: Shown(outcome)) : Miss(outcome), grace);
         if (outcome.Ok && _hasWarned && Wakes is { Record.IsMissing: true })
             Wakes.Record.Wake(now);
         if (outcome.Ok)
@@ -135,6 +131,8 @@ internal sealed class RunningCheck
 
     public void EndRest() => _rest = (Instant.Past, 0);
 
+    private static TestResult Miss(CheckOutcome outcome) => new(outcome.Failure, outcome.Detail) { IsRejected = outcome.IsRejected };
+
     private void Warn(Instant began, Instant now)
     {
         if (!_hasWarned && Wakes is { Record: { IsMissing: false } rare })
@@ -152,11 +150,4 @@ internal sealed class RunningCheck
         _ when Target.Check.Type == CheckType.Connect || outcome.HttpStatus >= 400 => ServedEvidence.Port,
         _ => _isDeclared ? ServedEvidence.Check : ServedEvidence.HealthPath,
     };
-
-    private static List<VirtualService> Balanced(ClientCheck check, ClusterTopology topology) =>
-    [
-        .. IpvsCompiler.ServicesOf(topology, check.Group).Where(service => check.Check.Type != CheckType.Ping
-            && (service.Address is null || IPAddress.Parse(service.Address).Equals(IPAddress.Parse(check.Address)))
-            && (service.Port == 0 || service.Port == check.Port)),
-    ];
 }

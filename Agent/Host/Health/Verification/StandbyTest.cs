@@ -46,7 +46,7 @@ internal sealed class StandbyTest
             return false;
         var host = check.Check.VirtualHost ?? (check.Address.Contains(':', StringComparison.Ordinal) ? null : check.Address);
         var target =
-            RunningCheck.TargetOf(check with { Check = check.Check with { Address = address, VirtualHost = host } }, topology, false);
+            RunningCheck.TargetOf(check with { Check = check.Check with { Address = address, VirtualHost = host } }, topology);
         return CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, end).GetAwaiter().GetResult()
             is { Ok: false, Failure: TestFailure.Error or TestFailure.NoAnswer };
     }

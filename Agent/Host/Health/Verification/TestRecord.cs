@@ -149,4 +149,8 @@ internal sealed class TestRecord(string key, ClientTest test)
 
 /// <param name="Failure">Null: it was answered.</param>
 /// <param name="Shows">What a check's answer shows.</param>
-internal readonly record struct TestResult(TestFailure? Failure, Sentence? Detail = null, ServedEvidence? Shows = null);
+internal readonly record struct TestResult(TestFailure? Failure, Sentence? Detail = null, ServedEvidence? Shows = null)
+{
+    /// <value>A firewall has answered with an ICMP error.</value>
+    public bool IsRejected { get; init; }
+}

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux;
@@ -25,6 +26,12 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
     /// <inheritdoc cref="Traffic"/>
     public IReadOnlyList<RouteReport>? Routes { get; private set; }
 
+    /// <value>The addresses from which this node tests real servers. Those connections are no clients.</value>
+    public Func<IReadOnlySet<IPAddress>> OwnAddresses { get; init; } = () => FrozenSet<IPAddress>.Empty;
+
+    /// <value>Called after each reading of a node that balances.</value>
+    public Action<IReadOnlyList<ServerTraffic>>? SawServers { get; init; }
+
     public void Follow(ClusterTopology topology, IReadOnlyList<TestedVip> vips)
     {
         _routes.Follow(topology);
@@ -49,15 +56,19 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
         _routes.Update(_mayHold ? kernel.Routes() : null, addresses, now);
         foreach (var gone in _ports.Keys.Where(key => !held.ContainsKey(key.Vip)))
             _ports.Remove(gone);
-        foreach (var one in kernel.Connections(addresses, _balances).Where(one => !_members.Contains(one.Client.Address)))
-            Note(one, now);
+        var own = OwnAddresses();
+        foreach (var one in kernel.Connections(addresses, _balances))
+        {
+            if (!_members.Contains(one.Client.Address) && !own.Contains(one.Client.Address))
+                Note(one, now);
+        }
 
         List<TrafficReport> traffic = [.. _ports
-            .Select(port => port.Value.Report(held[port.Key.Vip], port.Key.Port, now) with
-            {
-                LostRoute = _routes.LostRoute(port.Key.Vip)?.ToString(),
-            })
+            .SelectMany(port => port.Value.Report(held[port.Key.Vip], port.Key.Port, now),
+                (port, report) => report with { LostRoute = _routes.LostRoute(port.Key.Vip)?.ToString() })
             .Where(one => one.Completes || HasFault(one)).OrderByDescending(HasFault).Take(MostReported)];
+        if (_balances)
+            SawServers?.Invoke(Servers(now));
         var routes = _routes.Reports;
         var hasChanged = !traffic.SequenceEqual(Traffic) || !(routes ?? []).SequenceEqual(Routes ?? []);
         (Traffic, Routes) = (traffic, routes);
@@ -72,6 +83,14 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
     public void Dispose() => kernel.Dispose();
 
     private static bool HasFault(TrafficReport port) => port.Stalls || port.LostRoute is not null;
+
+    private List<ServerTraffic> Servers(Instant now) =>
+    [
+        .. from port in _ports
+           from server in port.Value.Servers
+           where server.Value.IsSuspicious || server.Value.Completes(now)
+           select new ServerTraffic(port.Key.Vip, server.Key, server.Value.Completes(now)),
+    ];
 
     private void Note(ClientConnection one, Instant now)
     {

@@ -116,12 +116,16 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
             changed();
     }
 
+    /// <summary>Anyone can cause stalls with a SYN flood, and real servers cause them behind any director. So they move no group.</summary>
+    private static bool OnlyStalls(ClusterView view, ServedStatus outage) => view.Problems.Any(problem =>
+        problem.Code == ProblemCode.NotServed && problem.Subject == outage.Service && problem.Data.GetValueOrDefault("reason") == "stalls");
+
     private ServedFacts FactsOf(ClusterView view, NodeReport own, string group, Dictionary<string, RelayAnswer> answers)
     {
         var all = view.Served.All.Where(one => one.Group == group).ToList();
         var waits = view.Reports.SelectMany(r => r.Observations ?? [])
             .Any(seen => seen.Group == group && seen.State == ObservationState.Pending);
-        var down = waits ? null : all.Find(one => one is { State: ServedState.NotServed, FailsFor.Count: > 0 });
+        var down = waits ? null : all.Find(one => one is { State: ServedState.NotServed, FailsFor.Count: > 0 } && !OnlyStalls(view, one));
         if (down is not null && own.Runs(group) && !_standbys.MayHelp(view, down, LeaseClock.Now, _end.Token))
             down = null;
         var backingOff = answers.Where(one => one.Value.BacksOff?.Contains(group, StringComparer.Ordinal) == true)

@@ -21,6 +21,9 @@ public readonly record struct CheckOutcome(
     /// <value>How far a failed attempt got.</value>
     public TestFailure Failure { get; init; }
 
+    /// <value>An ICMP error ended the attempt, as from a firewall that rejects packets instead of dropping them.</value>
+    public bool IsRejected { get; init; }
+
     public int? HttpStatus { get; init; }
 
     /// <value>Said of thousands of servers, and made once.</value>

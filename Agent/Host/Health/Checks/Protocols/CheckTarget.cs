@@ -58,9 +58,6 @@ public sealed class CheckTarget
     /// <value>Where the check goes.</value>
     public IPEndPoint Server { get; }
 
-    /// <value>A connect check has to bypass this host's IPVS table.</value>
-    public bool IsHalfOpen { get; init; }
-
     /// <value>The part of the timeout that a conversation may take to connect; null: all of it.</value>
     public int? ConnectTimeoutMs { get; init; }
 

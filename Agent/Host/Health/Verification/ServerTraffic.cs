@@ -1,0 +1,7 @@
+using System.Net;
+
+namespace ClusterPortal.Agent.Host.Health.Verification;
+
+/// <summary>What the latest clients of one VIP got from one real server.</summary>
+/// <param name="Completes">True: they complete their handshakes. False: several in a row have hung.</param>
+internal readonly record struct ServerTraffic(IPAddress Vip, IPEndPoint Server, bool Completes);

@@ -1,0 +1,87 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests;
+
+/// <summary>What the status says about a virtual service, its real servers and the owner's firewall. lb1 owns the VIP.</summary>
+public sealed class ServedServiceTests
+{
+    private const string Vip = "192.0.2.100";
+    private const string Web2 = "192.0.2.22:80";
+
+    private static readonly VirtualService Http = new()
+    {
+        Name = "http",
+        Group = "vip",
+        Address = Vip,
+        Port = 80,
+        RealServers = [new() { Address = "192.0.2.21" }, new() { Name = "second", Address = "192.0.2.22" }],
+    };
+
+    private static readonly ClusterTopology Lvs = Samples.Topology("web") with { VirtualServices = [Http] };
+    private static readonly TrafficReport Port = new("vip", Vip, 80);
+    private static readonly VipObservation Ping = new("vip", ClientTest.Echo, ObservationState.Answered) { Addresses = [Vip] };
+
+    [Fact]
+    public void A_service_whose_clients_keep_connecting_in_vain_is_not_served()
+    {
+        var view = Directing([Port with { Stalls = true }, Port with { Stalls = true, RealServer = Web2 }]);
+        var problem = Assert.Single(view.Problems);
+        Assert.Equal((ProblemCode.NotServed, ProblemSeverity.Critical, "http"), (problem.Code, problem.Severity, problem.Subject));
+        Assert.Contains("conntrack", problem.Remedy, StringComparison.Ordinal);
+        Assert.Equal(("not-served", "stalls", "http"), (view.Verdict.Word, view.Verdict.Data["reason"], view.Verdict.Data["what"]));
+    }
+
+    [Fact]
+    public void A_real_server_whose_clients_stall_is_named()
+    {
+        var problem = Assert.Single(Directing([Port with { Completes = true }, Port with { Stalls = true, RealServer = Web2 }]).Problems);
+        Assert.Equal(ProblemCode.PartlyServed, problem.Code);
+        Assert.Contains($"second ({Web2})", problem.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"Drain second ({Web2})", problem.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_real_server_that_fails_the_self_test_is_one_problem_with_its_own_remedy()
+    {
+        var status = Directing([Port with { Completes = true }, Port with { Stalls = true, RealServer = Web2 }], down: Web2).Status
+            .With("lb1", r => r with { Checks = [r.Checks[0], r.Checks[1] with { FailsSelfTest = true, Detail = "no VIP on lo" }] });
+        var problem = Assert.Single(ClusterView.Of(status).Problems);
+        Assert.Equal($"Real server {Web2} of http fails the self-test: no VIP on lo", problem.Message);
+        Assert.Contains("survives a reboot", problem.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_a_probe_gets_default_checks_that_pass_through_IPVS()
+    {
+        var topology = Lvs with { Groups = [Lvs.Groups[0] with { Conditions = [HealthPath(80)] }] };
+        Assert.False(ClientCheck.IsIn(DefaultClientChecks.Add(topology)));
+        Assert.NotNull(Assert.Single(ProbeTargets.Of(1, topology, url: null).Topology.VirtualServices).ClientCheck);
+    }
+
+    [Theory]
+    [InlineData(80, TestFailure.Unreachable, true, false, true)]
+    [InlineData(8080, TestFailure.Unreachable, true, false, true)]
+    [InlineData(80, TestFailure.Refused, null, false, true)]
+    [InlineData(8404, TestFailure.Refused, null, false, false)]
+    [InlineData(80, TestFailure.Unreachable, null, false, false)]
+    [InlineData(80, TestFailure.Unreachable, true, true, false)]
+    public void A_health_path_that_the_owner_has_always_rejected_at_the_VIP_is_a_warning(
+        int port, TestFailure failure, bool? rejected, bool hasClients, bool warns)
+    {
+        var pair = Lvs with { VirtualServices = [], Groups = [Lvs.Groups[0] with { Conditions = [HealthPath(port)] }] };
+        var check = Ping with { Test = ClientTest.Check, State = ObservationState.Failed, Failure = failure, Rejected = rejected };
+        var view = ClusterView.Of(Pictures.Healthy(pair, "lb1")
+            .With("lb1", r => r.Serving() with { Traffic = hasClients ? [Port with { Completes = true }] : null })
+            .With("lb2", r => r with { Observations = [Ping, check with { Port = port }] }));
+        string[] expected = warns ? [$"{Vip} may not be served. lb1 rejects connections from lb2 to its port {port}."] : [];
+        Assert.Equal(expected, view.Problems.Select(problem => problem.Message));
+    }
+
+    private static HttpCondition HealthPath(int port) => new() { Name = "proxy", Port = port, Request = "/health" };
+
+    private static ClusterView Directing(TrafficReport[] traffic, params string[] down) => ClusterView.Of(Pictures.Healthy(Lvs, "lb1")
+        .With("lb1", r => r.Serving().Directing(Http, down) with { Traffic = traffic })
+        .With("lb2", r => r with { Observations = [Ping] }));
+}
