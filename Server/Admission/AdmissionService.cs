@@ -48,6 +48,8 @@ public sealed partial class AdmissionService(
     {
         ArgumentNullException.ThrowIfNull(consent);
         var (request, unused) = ActionInput.Of(given, live.Find(cluster)?.Head.Topology);
+        if (consent is { Allow: null, Accept: null })
+            consent = new(ActionDefaults.AllowanceOf(request.Kind));
         if (request.Kind is OperationKind.RunCheck or OperationKind.SelfTest)
             return new(consent.Mistake is { } mistake ? new(null, mistake) : await StartAsync(), Outlook.Harmless); // they only look
         return await AdmitAsync(cluster, consent, (there, cancel) => ActionOutlookAsync(there, request, cancel),

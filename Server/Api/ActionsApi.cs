@@ -15,7 +15,11 @@ public static class ActionsApi
 
     private static readonly (string Kind, string Summary, string Example)[] Kinds =
     [
-        (OperationKind.Standby, "Put a node on standby: it keeps its vote and runs nothing", """{ "node": "lvs-master" }"""),
+        (OperationKind.OutOfService, "Drain a node, move its groups, silence its alerts, and wait until it can be switched off",
+            """{ "node": "lvs-master" }"""),
+        (OperationKind.InService, "Undo what out-of-service has changed", """{ "node": "lvs-master" }"""),
+        (OperationKind.Standby, "Put a node on standby: it runs no groups, but keeps its vote and its traffic as a real server",
+            """{ "node": "lvs-master" }"""),
         (OperationKind.Online, "End a node's standby", """{ "node": "lvs-master" }"""),
         (OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved",
             """{ "node": "lvs-master" }"""),
@@ -118,7 +122,10 @@ public static class ActionsApi
     private static async Task<IResult> PlanCancel(string cluster, Guid operation, PlanService plans, CancellationToken cancel) =>
         TopologyApi.Planned(await plans.PlanCancelAsync(cluster, operation, cancel));
 
-    /// <param name="Node">For standby, online, maintenance, end-maintenance, cleanup; for run-check, the node to check from (default: every director).</param>
+    /// <param name="Node">
+    /// For out-of-service, in-service, standby, online, maintenance, end-maintenance and cleanup; for run-check, the node to check from
+    /// (default: every director).
+    /// </param>
     /// <param name="Group">For move, release, restart and cleanup.</param>
     /// <param name="Target">The destination of move, or the node for fence and confirm-fenced.</param>
     /// <param name="Service">For drain, undrain, run-check and self-test: the virtual service.</param>

@@ -102,6 +102,7 @@ public static class PortalServices
         services.AddSingleton<OperationRunner>();
         services.AddHostedService<OperationAdopter>();
         services.AddSingleton<ActionService>();
+        services.AddSingleton<NodeSilences>();
         services.AddSingleton<CollectService>();
         services.AddSingleton<CutOverService>();
         services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.TakeOver));

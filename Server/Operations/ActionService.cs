@@ -1,16 +1,18 @@
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Operations;
 
 /// <summary>Operators' actions, each an operation: done by agents or by a change of the topology, and watched until the cluster shows it.</summary>
 public sealed class ActionService(
     LiveClusters live, AgentCommands agents, OperationRunner runner, TopologyService topologies, KeyRotation keys,
-    CutOverService cutOver, PortalEvents events, TimeProvider time)
+    CutOverService cutOver, NodeSilences silences, PortalEvents events, TimeProvider time)
 {
     private const int MostTries = 5;
 
@@ -50,16 +52,14 @@ public sealed class ActionService(
         {
             try
             {
-                if (plan.Change is not null)
-                    await ChangeAsync(run, there, actor, plan);
-                await AskAsync(run, plan);
+                await BeginAsync(run, there, actor, plan);
             }
             finally
             {
                 passedOn.SetResult();
             }
 
-            await FollowAsync(run, there, plan);
+            await silences.AroundAsync(run, there, () => FollowAsync(run, there, actor, plan));
         }, cancellationToken);
         var patience = plan.Change is null ? LongestDelivery : LongestSave;
         if (started.Ok && OperationRequest.HasPlan(request.Kind))
@@ -71,7 +71,14 @@ public sealed class ActionService(
     internal Sentence? ObstacleTo(string cluster, OperationRequest request) =>
         live.Find(cluster) is { } there ? new ActionPlanner(request, there.Snapshots.Now).Plan().Value?.Obstacle : null;
 
-    private async Task FollowAsync(OperationRun run, LiveCluster cluster, ActionPlan plan)
+    private async Task BeginAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)
+    {
+        if (plan.Change is not null)
+            await ChangeAsync(run, cluster, actor, plan);
+        await AskAsync(run, plan);
+    }
+
+    private async Task FollowAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)
     {
         var (now, failure) = await WaitAsync(run, cluster, plan);
         if (failure is not null)
@@ -87,8 +94,8 @@ public sealed class ActionService(
             run.Tell(operation => operation with { StoppedGroups = stopped });
         if (plan.Afterwards(now, false) is { } next)
         {
-            await AskAsync(run, next);
-            await FollowAsync(run, cluster, next);
+            await BeginAsync(run, cluster, actor, next);
+            await FollowAsync(run, cluster, actor, next);
         }
         else if (run.Now.Steps.Any(s => s.Name == InCluster))
         {
@@ -102,7 +109,13 @@ public sealed class ActionService(
         for (var until = time.GetUtcNow() + plan.ThroughWithin; ; await run.PauseAsync(LookEvery))
         {
             // The snapshot of a watched cluster can lag behind the revision that was just saved.
-            var now = cluster.Snapshots.Now with { Cluster = cluster.Head.Info };
+            var now = WithRevision(cluster.Snapshots.Now, cluster.Head);
+            if (plan.Withdrawal(now) is { } withdrawal)
+            {
+                run.Step(InCluster, OperationState.Cancelled, withdrawal);
+                throw new OperationWithdrawnException(withdrawal);
+            }
+
             if (plan.Failure(now) is { } failure)
                 return (now, failure);
             if (plan.WaitsFor(now) is not { } waiting)
@@ -114,6 +127,10 @@ public sealed class ActionService(
                     : $"The action was requested but has not finished after {plan.ThroughWithin.TotalHours:0} hours: {waiting}.");
         }
     }
+
+    private static ClusterStatus WithRevision(ClusterStatus snapshot, ClusterHead head) => snapshot.Cluster.Revision == head.Info.Revision
+        ? snapshot
+        : snapshot with { Cluster = head.Info, Topology = Secrets.Hide(head.Topology) };
 
     /// <summary>Every agent is asked, whatever the others say; one that fails makes the whole fail.</summary>
     private async Task AskAsync(OperationRun run, ActionPlan plan)

@@ -8,6 +8,12 @@ public sealed class OperationFailedException(Sentence reason) : Exception(reason
     public Sentence Reason { get; } = reason;
 }
 
+/// <summary>A later request has withdrawn the goal of an operation, which therefore ends as cancelled.</summary>
+public sealed class OperationWithdrawnException(Sentence reason) : Exception(reason.ToString())
+{
+    public Sentence Reason { get; } = reason;
+}
+
 /// <summary>One operation under way in this process: tells its progress, and hears when it is to end. Safe from any thread.</summary>
 public sealed class OperationRun : IDisposable
 {

@@ -185,6 +185,10 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
             if (!goesOn)
                 run.End(OperationState.Cancelled, $"Cancelled by {run.CancelledBy}.");
         }
+        catch (OperationWithdrawnException e)
+        {
+            run.End(OperationState.Cancelled, e.Reason);
+        }
         catch (OperationFailedException e)
         {
             run.End(OperationState.Failed, e.Reason);

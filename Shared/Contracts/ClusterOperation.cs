@@ -103,7 +103,13 @@ public static class OperationKind
     /// <summary>Heartbeats are dropped for real, for a time.</summary>
     public const string Drill = "drill";
 
-    /// <summary>The node hands over and runs nothing (node).</summary>
+    /// <summary>Drain a node's real servers, move its groups and silence its alerts (node); done when it can be switched off.</summary>
+    public const string OutOfService = "out-of-service";
+
+    /// <summary>Undo what out-of-service has changed (node).</summary>
+    public const string InService = "in-service";
+
+    /// <summary>The node hands over and runs no groups (node).</summary>
     public const string Standby = "standby";
 
     /// <summary>(node)</summary>
@@ -176,5 +182,5 @@ public sealed record OperationRequest(
     /// <summary>The portal predicts what an action of this kind stops, restarts or moves.</summary>
     public static bool HasPlan(string kind) => kind is OperationKind.Standby or OperationKind.Online or OperationKind.Maintenance
         or OperationKind.EndMaintenance or OperationKind.Drain or OperationKind.Undrain or OperationKind.Move or OperationKind.Restart
-        or OperationKind.Fence or OperationKind.Release or OperationKind.Cleanup;
+        or OperationKind.Fence or OperationKind.Release or OperationKind.Cleanup or OperationKind.OutOfService or OperationKind.InService;
 }

@@ -23,6 +23,8 @@ internal static class ProblemRemedies
 
     public static Sentence BringOnline(string node) => $"Bring {node} online.";
 
+    public static Sentence ReturnToService(string node) => $"When the work on {node} is done, return it to service.";
+
     public static Sentence ChangePlacement => $"Change its preferences or constraints, or add a node.";
 
     public static Sentence CheckEvents(string node) => $"Check the warnings and events of {node}.";

@@ -29,7 +29,7 @@ public static class RemedyGuide
         ProblemCode.NodePartitioned or ProblemCode.QuorumTwice => [RestoreHeartbeats],
         ProblemCode.NodeLost => [CheckNode(Node)],
         ProblemCode.NodeObserving => [EndObserving(Node)],
-        ProblemCode.NodeStandby => [BringOnline(Node)],
+        ProblemCode.NodeStandby => [BringOnline(Node), ReturnToService(Node)],
         ProblemCode.NodeMaintenance => [EndMaintenance(Node)],
         ProblemCode.PingLost => [RestorePing(Node)],
         ProblemCode.AgentAway => [AskAgent(Node)],

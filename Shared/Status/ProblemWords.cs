@@ -35,6 +35,7 @@ public static class ProblemWords
             { Kind: OperationKind.ConfirmFenced } action => $" Run: {program} {action.Kind} {action.Target}",
             { Kind: OperationKind.Online } action when !throughPortal => $" Run on {action.Node}: {program} {action.Kind}",
             { Kind: OperationKind.Online or OperationKind.EndMaintenance } action => $" Run: {program} {action.Kind} {action.Node}",
+            { Kind: OperationKind.InService } action => $" Run: {program} {action.Kind} {action.Node}",
             { Kind: OperationKind.Undrain } action => $" Run: {program} {action.Kind} {action.Service} {action.RealServer}",
             { Kind: OperationKind.TakeOver } action => $" Run: {program} {action.Kind}",
             _ => "",

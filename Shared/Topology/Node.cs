@@ -26,8 +26,21 @@ public sealed record Node
     /// <value>Nothing on this node is started, stopped or moved.</value>
     public bool Maintenance { get; init; }
 
+    /// <value>Null: the node is in service.</value>
+    public OutOfService? OutOfService { get; init; }
+
     /// <value>This node's own names for interfaces, by the name that the rest of the topology uses; null: the same names.</value>
     public IReadOnlyDictionary<string, string>? Interfaces { get; init; }
+}
+
+/// <summary>What the action out-of-service has changed, so that in-service can undo exactly that. Agents do not act on it.</summary>
+public sealed record OutOfService
+{
+    /// <value>The action has set the node's standby.</value>
+    public bool Standby { get; init; }
+
+    /// <value>The real servers that the action has drained, each as service/address:port.</value>
+    public IReadOnlyList<string> Drained { get; set; } = [];
 }
 
 /// <summary>Where a node is reached on one path.</summary>

@@ -17,7 +17,8 @@ internal static class ActionCommands
             .Select(verb => Build(OnNode(verb), time));
 
     public static bool MakesRevision(string kind) =>
-        kind is OperationKind.Maintenance or OperationKind.EndMaintenance or OperationKind.Drain or OperationKind.Undrain;
+        kind is OperationKind.Maintenance or OperationKind.EndMaintenance or OperationKind.Drain or OperationKind.Undrain
+            or OperationKind.OutOfService or OperationKind.InService;
 
     private static ActionVerb OnNode(ActionVerb verb) => verb switch
     {

@@ -87,6 +87,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         if (IsDryRun)
             return false;
         Approval.PrintImpacts(shown);
+        if (request.Kind == OperationKind.Online && new ActionPlanner(request, status).Plan().Value?.Note is { } note)
+            Terminal.Note($"Note: {note}");
         await _approval.ProceedAsync(shown with { Objections = [] }); // the agent's own answer names an obstacle
         return true;
     }
@@ -123,16 +125,38 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     {
         var planned = new ActionPlanner(request, status).Plan();
         var action = planned.Value ?? throw new AgentException(planned.Error!.Message);
-        if (action.Change is { } change && new ChangeSession(parsed, time, cancel) is var session)
-            _approval.Enforce((await session.ApplyAsync(change(session.Topology), action: request)).Plan);
-        // Every agent is asked, whatever the others say.
+        if (action.Change is null)
+            await CommandAsync(action, watch);
+        else
+            await ChangeAsync(request, action, watch);
+        if (!IsDryRun)
+            Terminal.Line($"{request.Kind} {action.Subject}: {(Waits ? "done" : "requested")}");
+    }
+
+    /// <summary>One revision for each step of the action. A command that does not wait makes all steps in one.</summary>
+    private async Task ChangeAsync(OperationRequest request, ActionPlan first, ActionWatch watch)
+    {
+        for (var step = first; step is not null;)
+        {
+            var session = new ChangeSession(parsed, time, cancel) { HasShownPlan = !ReferenceEquals(step, first) };
+            var change = Waits ? step.Change! : step.WholeChange!;
+            var applied = await session.ApplyAsync(change(session.Topology), action: request);
+            _approval.Enforce(applied.Plan);
+            if (!Waits)
+                return;
+            var end = await watch.FollowAsync(step, applied.Revision.Number, cancel);
+            step = step.Afterwards(end, false);
+        }
+    }
+
+    /// <summary>Every agent is asked, whatever the others say.</summary>
+    private async Task CommandAsync(ActionPlan action, ActionWatch watch)
+    {
         var results = action.Nodes.Select(node => (Node: node, Result: Members.Ask(node, action.Command!))).ToList();
         Terminal.Lines(results.SelectMany(one => one.Result?.Findings ?? [], (one, finding) => $"{one.Node}: {finding}"));
         if (results.FindAll(one => one.Result?.Ok != true) is [_, ..] failed)
             throw new AgentException(string.Join(' ', failed.Select(one => $"{one.Node}: {one.Result?.Error ?? "no answer in time."}")));
         if (Waits)
-            await watch.FollowAsync(action, cancel);
-        if (!IsDryRun)
-            Terminal.Line($"{request.Kind} {action.Subject}: {(Waits ? "done" : "requested")}");
+            await watch.FollowAsync(action, revision: 0, cancel);
     }
 }

@@ -25,18 +25,25 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
     /// <value>The user's limit for the wait, if any.</value>
     public int? Seconds { get; init; }
 
-    /// <exception cref="AgentException">It has failed, or takes too long.</exception>
-    public async Task FollowAsync(ActionPlan action, CancellationToken cancellation)
+    /// <param name="revision">The one that the action has made; 0: none.</param>
+    /// <returns>The status that shows the result.</returns>
+    /// <exception cref="AgentException">It has failed, was cancelled by a later request, or takes too long.</exception>
+    public async Task<ClusterStatus> FollowAsync(ActionPlan action, long revision, CancellationToken cancellation)
     {
         var end = await UntilAsync(action.ThroughWithin, view =>
         {
+            // The view has the local agent's topology, in which the action would look withdrawn until that agent has the revision.
+            if (view.ReportOf(node)?.RevisionNumber < revision)
+                return $"{node} has not applied the revision yet";
             var now = Members.ThroughAgent(state).WithEvents(view.Status);
             // A node's events may have been missing before, and an earlier fencing must not pass for this one.
             now = now with { RecentEvents = [.. now.RecentEvents.Where(e => e.At > before.ReportOf(e.Node)?.At)] };
+            EndIfWithdrawn(action.Withdrawal(now));
             return action.Failure(now) is { } failure ? throw new AgentException($"{failure}") : action.WaitsFor(now)?.ToString();
         }, cancellation);
         foreach (var finding in action.Findings(end.Status))
             await notes.WriteLineAsync($"{finding}");
+        return end.Status;
     }
 
     /// <exception cref="AgentException">A group does not stop here, or does not serve on the node that got it.</exception>
@@ -44,10 +51,18 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
     {
         foreach (var group in Busy(before, unmanaged: true))
             await notes.WriteLineAsync($"{group} is unmanaged, so it still runs on {node}.");
-        if (Busy(before, unmanaged: false) is not [_, ..] groups)
-            return;
-        await FollowAsync(new(before, groups) { Leaving = node }, groups,
-            now => Busy(now, unmanaged: false) is [var group, ..] ? $"{group} still runs on {node}" : null, cancellation);
+        if (Busy(before, unmanaged: false) is [_, ..] groups)
+        {
+            var withdrawal = Withdrawals.OfStandby(before.Status, node, isStandby: true);
+            await FollowAsync(new(before, groups) { Leaving = node }, groups, now =>
+            {
+                EndIfWithdrawn(withdrawal(now.Status));
+                return Busy(now, unmanaged: false) is [var group, ..] ? $"{group} still runs on {node}" : null;
+            }, cancellation);
+        }
+
+        if (ActionPlanner.RemainingTraffic(before.Status.Topology, node) is { } traffic)
+            await notes.WriteLineAsync($"{traffic}");
     }
 
     /// <param name="target">Null: the pin ends, so the group may fail back.</param>
@@ -55,7 +70,7 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
     public Task MoveAsync(string group, string? target, CancellationToken cancellation) => before.Group(group) switch
     {
         not { IsWanted: true, Declared.OnEveryMember: false } => Task.CompletedTask,
-        _ when target is not null => FollowAsync(new(before, [group]) { Destination = (group, target) }, [group], _ => null, cancellation),
+        _ when target is not null => ArrivalAsync(group, target, cancellation),
         { PinnedTo: not null, Owners.Count: > 0 } => FollowAsync(new(before, [group]), [group],
             now => now.Group(group)?.PinnedTo is { } pin ? $"{group} is still pinned to {pin}" : null, cancellation),
         _ => Task.CompletedTask,
@@ -68,12 +83,28 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         return (ClusterView.Of(MemberStatus.Of(CanonicalJson.ReadStored(topology), [own, .. peers])), own.Node);
     }
 
+    private static void EndIfWithdrawn(Sentence? withdrawal)
+    {
+        if (withdrawal is not null)
+            throw new AgentException($"Cancelled. {withdrawal}");
+    }
+
     private static string? FailedStop(ClusterView now, List<string> groups) => groups.SelectMany(name => now.Group(name)?.Reports ?? [])
         .Where(on => on.Report.State == GroupState.Blocked)
         .Select(on => $"{on.Report.Group} failed to stop on {on.Node}: {on.Report.Error}").FirstOrDefault();
 
     private List<string> Busy(ClusterView view, bool unmanaged) => [.. (view.ReportOf(node)?.Groups ?? [])
         .Where(g => !g.State.IsIdle() && unmanaged == view.Group(g.Group) is { Declared.Unmanaged: true }).Select(g => g.Group)];
+
+    private Task ArrivalAsync(string group, string target, CancellationToken cancellation)
+    {
+        var withdrawal = Withdrawals.OfPin(before.Status, group, target);
+        return FollowAsync(new(before, [group]) { Destination = (group, target) }, [group], now =>
+        {
+            EndIfWithdrawn(withdrawal(now.Status));
+            return null;
+        }, cancellation);
+    }
 
     /// <param name="first">What has to happen before the groups' new places count; null: nothing any more.</param>
     private async Task FollowAsync(Relocation move, List<string> groups, Func<ClusterView, string?> first, CancellationToken cancellation)

@@ -38,6 +38,9 @@ internal sealed class ChangeSession
     /// <value>Those of every command that has a plan and carries it out.</value>
     public static Option[] Options => [Flags.DryRun, Flags.Allow, Flags.Yes, Flags.AllWarnings, Flags.NoWait, Flags.Timeout, StateFolder];
 
+    /// <value>An earlier step of the same action has printed the plan. It is still checked again.</value>
+    public bool HasShownPlan { get; init; }
+
     public ParseResult Args { get; }
 
     public StateDirectory State { get; }
@@ -66,7 +69,8 @@ internal sealed class ChangeSession
         ClusterTopology draft, ExportStamp? basis = null, OperationRequest? action = null, TopologyFile? file = null)
     {
         var printer = new Printer(Args.GetValue(Flags.Output) ?? "table");
-        var result = await new MemberChange(_held, _members, printer.IsTable ? Console.Out : Console.Error)
+        var output = printer.IsTable ? Console.Out : Console.Error;
+        var result = await new MemberChange(_held, _members, HasShownPlan ? TextWriter.Null : output)
         {
             Approval = Approval,
             Without = Args.GetValue(Without) ?? [],

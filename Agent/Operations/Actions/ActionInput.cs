@@ -36,6 +36,7 @@ internal sealed record ActionInput(OperationRequest Request, IReadOnlyList<Valid
     private static List<string> FieldsOf(string kind) => kind switch
     {
         OperationKind.Standby or OperationKind.Online or OperationKind.Maintenance or OperationKind.EndMaintenance => ["node"],
+        OperationKind.OutOfService or OperationKind.InService => ["node"],
         OperationKind.Move => ["group", "target"],
         OperationKind.Release or OperationKind.Restart => ["group"],
         OperationKind.Cleanup => ["group", "node"],

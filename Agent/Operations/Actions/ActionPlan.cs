@@ -18,6 +18,9 @@ internal sealed record ActionPlan(string Subject)
     /// <value>Instead of a command.</value>
     public Func<ClusterTopology, ClusterTopology>? Change { get; init; }
 
+    /// <value>The <see cref="Change"/> together with those that follow <see cref="Afterwards"/>. A prediction plays this one.</value>
+    public Func<ClusterTopology, ClusterTopology>? WholeChange { get => field ?? Change; init; }
+
     /// <value>Why the topology is changed, when the person gave no reason.</value>
     public Sentence Why { get; init; } = $"";
 
@@ -30,6 +33,9 @@ internal sealed record ActionPlan(string Subject)
     /// <value>Why waiting any longer is useless; null: it is not.</value>
     public Func<ClusterStatus, Sentence?> Failure { get; init; } = static _ => null;
 
+    /// <value>How a later request has withdrawn the action's goal, so that it ends as cancelled; null: none has.</value>
+    public Func<ClusterStatus, Sentence?> Withdrawal { get; init; } = static _ => null;
+
     /// <value>Asked once the action has succeeded.</value>
     public Func<ClusterStatus, IEnumerable<Sentence>> Findings { get; init; } = static _ => [];
 
@@ -39,7 +45,7 @@ internal sealed record ActionPlan(string Subject)
     /// <value>What follows a success (false) or a <see cref="Failure"/> (true); null: nothing.</value>
     public Func<ClusterStatus, bool, ActionPlan?> Afterwards { get; init; } = static (_, _) => null;
 
-    /// <value>Why the action is accepted but has no effect until something else changes.</value>
+    /// <value>Why the action is accepted but cannot reach its goal until something else changes.</value>
     public Sentence? Obstacle { get; init; }
 
     /// <value>A lasting effect that the operator may not expect.</value>

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
@@ -19,8 +20,27 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     public static string? CoordinatorOf(ClusterView view) =>
         view.Reports.FirstOrDefault(r => r.Membership is { ViewInstalled: true, Quorate: true } m && m.Coordinator == r.Node)?.Node;
 
+    public static IEnumerable<string> BusyOn(ClusterView view, string node) =>
+        view.ReportOf(node)?.Groups.Where(g => !g.State.IsIdle()).Select(g => g.Group) ?? [];
+
+    /// <summary>Null: every connected node runs the newest revision.</summary>
+    public static Sentence? Unapplied(ClusterStatus now) => now.Nodes
+        .Where(node => node.Connected && node.Report?.RevisionNumber < now.Cluster.Revision)
+        .Select(node => (Sentence)$"{node.Name} has not applied the revision yet").FirstOrDefault();
+
+    /// <summary>What a standby leaves on a node. Null: it gets no connections as a real server.</summary>
+    public static Sentence? RemainingTraffic(ClusterTopology topology, string node)
+    {
+        var services = ServiceServer.On(topology, node).Where(one => ServerHealth.Candidates(one.Service).Contains(one.Server))
+            .Select(one => one.Service.Name).Distinct(StringComparer.Ordinal).ToList();
+        return services.Count == 0 ? null
+            : (Sentence)$"In standby, {node} still gets connections as a real server of {Some(services)}. Before a reboot, use out-of-service.";
+    }
+
     public Answer<ActionPlan> Plan() => request.Kind switch
     {
+        OperationKind.OutOfService => ForNode(node => new OutOfServicePlanner(_view, node).Plan()),
+        OperationKind.InService => ForNode(node => new InServicePlanner(_view, node).Plan()),
         OperationKind.Standby => ForNode(Standby),
         OperationKind.Online when HeldByObserver() is { } holder => Answers.Not<ActionPlan>(Codes.Conflict,
             $"{holder} still observes and runs groups that this node would start again. Use take-over, or bring {holder} online first."),
@@ -30,8 +50,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         OperationKind.Move or OperationKind.Release => ForGroup(Move),
         OperationKind.Restart => ForGroup(Restart),
         OperationKind.Cleanup => ForGroup(Cleanup),
-        OperationKind.Drain => ForServer(drain: true),
-        OperationKind.Undrain => ForServer(drain: false),
+        OperationKind.Drain => ForServer(Drain),
+        OperationKind.Undrain => ForServer(Undrain),
         OperationKind.Fence => ForTarget(Fence),
         OperationKind.ConfirmFenced when (request.Target ?? request.Node) is { } removed && AwaitsRemoved(removed) =>
             ConfirmFenced(removed),
@@ -74,6 +94,9 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
                 ?? BusyOn(ClusterView.Of(now), node).Select(group => (Sentence)$"{group} still runs on {node}").FirstOrDefault()
                 ?? relocation.WaitsFor(now),
             Failure = now => relocation.Failure(now) ?? (relocation.WaitsFor(now) is null ? LeftBehind(ClusterView.Of(now), node) : null),
+            Withdrawal = Withdrawals.OfStandby(status, node, isStandby: true),
+            Note = RemainingTraffic(status.Topology, node),
+            Findings = now => relocation.Findings(now).Append(RemainingTraffic(now.Topology, node)).OfType<Sentence>(),
         };
     }
 
@@ -83,22 +106,27 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             ? (Sentence)$"{unmanaged} is unmanaged, so it still runs on {node}."
             : null;
 
-    private ActionPlan Online(string node) =>
-        new(node) { Nodes = [node], Command = new(default, request.Kind), WaitsFor = now => Unconfirmed(now, node, isStandby: false) };
+    private ActionPlan Online(string node) => new(node)
+    {
+        Nodes = [node],
+        Command = new(default, request.Kind),
+        WaitsFor = now => Unconfirmed(now, node, isStandby: false),
+        Withdrawal = Withdrawals.OfStandby(status, node, isStandby: false),
+        Note = ServiceEdits.RecordOf(status.Topology, node) is null ? null
+            : (Sentence)$"{node} is out of service, which online does not end. Use in-service.",
+    };
 
     private static Sentence? Unconfirmed(ClusterStatus now, string node, bool isStandby) =>
         ClusterView.Of(now).ReportOf(node) is not { } report ? (Sentence)$"{node} is not reporting"
         : report.Membership.Standby != isStandby ? (Sentence)$"{node} has not confirmed it yet"
         : null;
 
-    private static IEnumerable<string> BusyOn(ClusterView view, string node) =>
-        view.ReportOf(node)?.Groups.Where(g => !g.State.IsIdle()).Select(g => g.Group) ?? [];
-
     private static Func<string, ActionPlan> Maintenance(bool isOn) => node => new(node)
     {
         Why = isOn ? (Sentence)$"maintenance of {node}" : $"end of the maintenance of {node}",
         Change = topology => topology with { Nodes = [.. topology.Nodes.Select(n => n.Name == node ? n with { Maintenance = isOn } : n)] },
-        WaitsFor = now => now.Nodes.Where(n => n.Connected && n.Report?.RevisionNumber < now.Cluster.Revision).Select(n => (Sentence)$"{n.Name} has not applied the revision yet").FirstOrDefault(),
+        WaitsFor = Unapplied,
+        Withdrawal = now => Withdrawals.OfMaintenance(now, node, isOn),
     };
 
     private Answer<ActionPlan> Move(string group)
@@ -126,6 +154,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
                 ? isPassedOn ? relocation.WaitsFor(now) : null
                 : (Sentence)$"{group} has not started again yet",
             Failure = relocation.Failure,
+            Withdrawal = now => Withdrawals.OfRunningGroup(status, now, group),
             ThroughWithin = relocation.Within,
         });
     }
@@ -145,14 +174,24 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         });
     }
 
-    private Answer<ActionPlan> ForServer(bool drain) => request.RealServer is not { } server ? Missing("/realServer", $"Specify a real server as address:port.") : ForService(service =>
-        Answers.Ok(new ActionPlan($"{service.Name}/{server}")
-        {
-            Why = drain ? (Sentence)$"{service.Name}/{server} is drained" : $"{service.Name}/{server} accepts new connections again",
-            Change = topology => topology with { VirtualServices = [.. topology.VirtualServices.Select(s => s.Name == service.Name ? s with { RealServers = [.. s.RealServers.Select(r => IpvsCompiler.ServerName(s, r) == server ? r with { Drain = drain } : r)] } : s)] },
-            WaitsFor = now => drain ? Undrained(now, service.Name, server) : null,
-            ThroughWithin = ConnectionsEnd,
-        }));
+    private Answer<ActionPlan> ForServer(Func<string, string, ActionPlan> plan) => request.RealServer is not { } server
+        ? Missing("/realServer", $"Specify a real server as address:port.")
+        : ForService(service => Answers.Ok(plan(service.Name, server)));
+
+    private static ActionPlan Drain(string service, string server) => new($"{service}/{server}")
+    {
+        Why = $"{service}/{server} is drained",
+        Change = topology => ServiceEdits.Drain(topology, $"{service}/{server}"),
+        WaitsFor = now => DrainProgress.OpenConnections(now, service, server),
+        Withdrawal = now => Withdrawals.OfDrain(now, $"{service}/{server}"),
+        ThroughWithin = ConnectionsEnd,
+    };
+
+    private static ActionPlan Undrain(string service, string server) => new($"{service}/{server}")
+    {
+        Why = $"{service}/{server} accepts new connections again",
+        Change = topology => ServiceEdits.Undrain(topology, $"{service}/{server}"),
+    };
 
     private Answer<ActionPlan> Fence(string target)
     {
@@ -234,25 +273,6 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private static bool NeedsCleanup(ClusterStatus now, string node, string group) =>
         now.Nodes.FirstOrDefault(n => n.Name == node)?.Report?.NeedsCleanup(group) == true;
-
-    /// <summary>In a large fleet a node's counters may date from before the drain, and their zero then proves nothing.</summary>
-    private static Sentence? Undrained(ClusterStatus now, string service, string server) => Connections(now, service, server) switch
-    {
-        1 => (Sentence)$"one connection is still open",
-        > 1 and var open => (Sentence)$"{open} connections are still open",
-        _ => now.Nodes.Where(n => n is { Connected: true, CountersAt: not null })
-            .FirstOrDefault(n => n.Report?.RevisionNumber < now.Cluster.Revision)
-            is { } behind ? (Sentence)$"waits for {behind.Name}" : null,
-    };
-
-    /// <summary>A dead director has no connections. One that has only lost the portal may still have those of its last report.</summary>
-    private static long Connections(ClusterStatus now, string service, string server)
-    {
-        var view = ClusterView.Of(now);
-        return now.Nodes.Where(n => view.IsReporting(n.Name) || !view.HasQuorum || view.Members.Contains(n.Name))
-            .SelectMany(n => n.Report?.Table.Services ?? []).Where(s => s.Name == service)
-            .SelectMany(s => s.Destinations).Where(d => d.Remote == server).Sum(d => (long)d.ActiveConnections);
-    }
 
     private Answer<ActionPlan>? NoNode(string pointer, string node) => status.Topology.Nodes.Any(n => n.Name == node) ? null
         : Invalid(pointer, "unknown-node", $"Cluster \"{status.Cluster.Name}\" has no node \"{node}\". It has: {string.Join(", ", status.Topology.Nodes.Select(n => n.Name))}.");

@@ -24,19 +24,14 @@ internal static class MovePlanner
                 : $"The move pins {name} to {target}, so preferences and weights no longer move it. "
                     + $"To end that, release it in the dashboard or run: clusterportal release {name}",
         }.Following(relocation);
+        var reversal = Reversal.OfPin(view.Status, name, plan.Subject);
+        var withdrawal = Withdrawals.OfPin(view.Status, name, target);
         return plan with
         {
-            Failure = now => relocation.Failure(now) ?? (IsReplaced(now) && relocation.WaitsFor(now) is not null
-                ? (Sentence)$"A later move or release of {name} has replaced this one."
-                : null),
-            Afterwards = (now, hasFailed) => IsReplaced(now) ? null : Unpin(ClusterView.Of(now), name, target, hasFailed),
+            // A group that has arrived has done what was asked, whatever comes next.
+            Withdrawal = now => withdrawal(now) is { } reason && relocation.WaitsFor(now) is not null ? reason : null,
+            Afterwards = (now, hasFailed) => reversal.HasNewerRival(now) ? null : Unpin(ClusterView.Of(now), name, target, hasFailed),
         };
-
-        // Operations are listed newest first. This one is among those that the snapshot of its start did not have.
-        bool IsReplaced(ClusterStatus now) => now.Operations.ExceptBy(view.Status.Operations.Select(o => o.Id), o => o.Id)
-            .Where(o => o.Kind is OperationKind.Move or OperationKind.Release && o.Subject.Split(" → ")[0] == name)
-            .Select(o => o.Subject).ToList()
-            is [var newest, .. var earlier] && newest != plan.Subject && earlier.Contains(plan.Subject, StringComparer.Ordinal);
     }
 
     /// <summary>The group may then fail back, which is waited for like any other move.</summary>
@@ -50,6 +45,7 @@ internal static class MovePlanner
             WaitsFor = now => ClusterView.Of(now).Group(name)?.PinnedTo is { } node
                 ? (Sentence)$"{name} is still pinned to {node}"
                 : relocation.WaitsFor(now),
+            Withdrawal = Withdrawals.OfPin(view.Status, name, target: null),
         };
     }
 

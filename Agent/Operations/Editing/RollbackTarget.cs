@@ -4,7 +4,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Operations.Editing;
 
 /// <summary>
-/// Drains and maintenance are stored in the topology, but they describe work that is going on now. A rollback leaves them as they are.
+/// Drains, maintenance and a node's time out of service are stored in the topology, but they describe work that is going on now.
+/// A rollback leaves them as they are.
 /// </summary>
 internal static class RollbackTarget
 {
@@ -25,8 +26,19 @@ internal static class RollbackTarget
         return old with
         {
             Nodes = [.. old.Nodes.Select(node =>
-                current.Nodes.FirstOrDefault(n => n.Name == node.Name) is { } now ? node with { Maintenance = now.Maintenance } : node)],
+                current.Nodes.FirstOrDefault(n => n.Name == node.Name) is { } now ? WithState(node, now) : node)],
             VirtualServices = [.. old.VirtualServices.Select(s => services[s.Name].FirstOrDefault() is { } now ? WithDrains(s, now) : s)],
+        };
+    }
+
+    private static Node WithState(Node old, Node current)
+    {
+        var wasInOwnStandby = old.Standby && old.OutOfService?.Standby != true;
+        return old with
+        {
+            Maintenance = current.Maintenance,
+            Standby = current.OutOfService is null ? wasInOwnStandby : current.Standby,
+            OutOfService = current.OutOfService,
         };
     }
 

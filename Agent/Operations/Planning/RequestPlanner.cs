@@ -36,7 +36,7 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
         var action = new ActionPlanner(request, situation.Status).Plan();
         if (action.Error is { } error)
             return new(null, error);
-        var draft = action.Value!.Change?.Invoke(situation.Newest);
+        var draft = action.Value!.WholeChange?.Invoke(situation.Newest);
         var plan = await CompleteAsync(new(unused, TopologyDiff.Compute(situation.Newest, draft ?? situation.Newest)), situation,
             ForecastOf(situation, request, action.Value), draft, isEdit: false, cancellationToken);
         return Answers.Ok(action.Value.AddTo(plan));
@@ -63,9 +63,10 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
     public async Task<Outlook> OutlookAsync(Forecast forecast, CancellationToken cancellationToken) =>
         forecast.WithoutPrediction() ?? (await cluster.PredictAsync(forecast.Predict, cancellationToken)).Outlook;
 
-    private static Forecast ForecastOf(Situation situation, OperationRequest request, ActionPlan action) => action.Change is { } change
-        ? situation.OfChange(change(situation.Newest), DraftReview.None, request)
-        : situation.OfAction(request);
+    private static Forecast ForecastOf(Situation situation, OperationRequest request, ActionPlan action) =>
+        action.WholeChange is { } change
+            ? situation.OfChange(change(situation.Newest), DraftReview.None, request)
+            : situation.OfAction(request);
 
     /// <param name="draft">The revision that it would ask to save; null: none.</param>
     /// <param name="isEdit">It may be staged, and has a readiness.</param>

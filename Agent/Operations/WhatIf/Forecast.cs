@@ -133,7 +133,7 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
 
     private IEnumerable<string> DelayedFailbacks(WhatIfAnswer answer) => answer.Groups.Any(moved =>
         moved is { Before: not null, After: not null } && moved.Before != moved.After
-        && action?.Kind is null or OperationKind.Online or OperationKind.EndMaintenance
+        && action?.Kind is null or OperationKind.Online or OperationKind.EndMaintenance or OperationKind.InService
         && delta.After.Groups.Any(g => g.Name == moved.Group
             && g.FailbackTo(moved.After, delta.After.Failback).Mode == FailbackMode.After))
         ? [Sentence.Text($"A failback is listed even if it happens only after its delay.")]

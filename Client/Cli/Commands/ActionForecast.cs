@@ -71,6 +71,8 @@ internal static class ActionForecast
     private static bool IsNamed(string kind, JsonObject body, Impact impact) => (kind, impact.Effect) switch
     {
         (OperationKind.Standby, ImpactEffect.Move) => impact.From == (string?)body["node"],
+        (OperationKind.OutOfService, ImpactEffect.Move or ImpactEffect.NoFailover) => true,
+        (OperationKind.InService, ImpactEffect.Move) => impact.To == (string?)body["node"],
         (OperationKind.Fence, ImpactEffect.Move) => impact.From == (string?)body["target"],
         (OperationKind.Move, ImpactEffect.Move) => impact.Group == (string?)body["group"] && impact.To == (string?)body["target"],
         (OperationKind.Restart, ImpactEffect.Restart) => impact.Group == (string?)body["group"],

@@ -14,8 +14,11 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
 
     public static IReadOnlyList<ActionVerb> All { get; } =
     [
-        new(OperationKind.Standby, "Move everything off a node, and wait until it serves elsewhere. The node keeps its vote. "
-            + "What no other node may run stays stopped, unless --allow forbids that.", Node),
+        new(OperationKind.OutOfService, "Drain a node's real servers, move its groups, and wait until it can be switched off. "
+            + "A portal also silences its alerts. If a service would stop, nothing changes without --allow stop.", Node),
+        new(OperationKind.InService, "Undo what out-of-service has changed, and wait until the node works again.", Node),
+        new(OperationKind.Standby, "Move a node's groups away, and wait until they serve elsewhere. The node keeps its vote, and its "
+            + "traffic as a real server. What no other node may run stays stopped, unless --allow forbids that.", Node),
         new(OperationKind.Online, "End a node's standby.", Node),
         new(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Node),
         new(OperationKind.EndMaintenance, "End a node's maintenance.", Node),

@@ -112,7 +112,13 @@ internal static class NodeRules
         var membership = view.ReportOf(node)?.Membership;
         var isDeclared = view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby);
         var cause = StandbyCause.Of(view.Status, node);
-        if (isDeclared || membership?.Standby == true || excluded.Contains((node, "standby")))
+        if (view.Status.Topology.Nodes.Any(n => n.Name == node && n.OutOfService?.Standby == true))
+        {
+            yield return new(ProblemCode.NodeStandby, Info, SubjectKind.Node, node,
+                $"{node} is out of service.", ProblemRemedies.ReturnToService(node))
+            { Action = new(OperationKind.InService, Node: node) };
+        }
+        else if (isDeclared || membership?.Standby == true || excluded.Contains((node, "standby")))
         {
             yield return new(ProblemCode.NodeStandby, !isDeclared && excluded.Contains((node, "standby")) ? Warning : Info,
                 SubjectKind.Node, node, $"{node} is in standby and runs no groups.", StandbyCause.Remedy(cause, node))

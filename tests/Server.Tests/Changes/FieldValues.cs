@@ -10,7 +10,10 @@ internal static class FieldValues
 {
     /// <summary>These have edits of their own, or change only together with other fields.</summary>
     private static readonly HashSet<string> Tied =
-        ["ClusterTopology.Nodes", "Group.Disabled", "Group.Unmanaged", "Node.Maintenance", "Resource.OnEveryMember", "Resource.Disabled"];
+    [
+        "ClusterTopology.Nodes", "Group.Disabled", "Group.Unmanaged", "Node.Maintenance", "Node.OutOfService", "Resource.OnEveryMember",
+        "Resource.Disabled",
+    ];
 
     /// <summary>By type and field, or by the field alone: alternatives in JSON, where # is a new number.</summary>
     private static readonly Dictionary<string, string> Rows = new(StringComparer.Ordinal)

@@ -54,9 +54,10 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         var status = members.WithEvents(MemberStatus.Of(Secrets.Hide(held.Topology), commit.Reports));
         var plan = await PlanAsync(status, draft, warnings, cancel);
         Refuse(plan.Refusal);
-        var shown = ShownPlan.OnNode(plan) with { Objections = Objections(plan.Changes) };
+        var obstructed = ShownPlan.OnNode(plan).WithObstacles();
+        var shown = obstructed with { Objections = [.. obstructed.Objections, .. Objections(plan.Changes)] };
         var printed = Approval.IsStrict && !IsDryRun ? shown with { Objections = [] } : shown; // the refusal lists them
-        Print(PlanView.Warnings(plan, ShowsAllWarnings,
+        Print(PlanView.Warnings(shown.Plan, ShowsAllWarnings,
             Source is not null ? null : TopologyFile.Edited(CanonicalJson.Write(Secrets.Hide(draft))).Describe));
         Print([.. PlanView.Lines(printed, ShowsAllWarnings), .. commit.Warnings(draft)]);
         if (IsDryRun)

@@ -1,0 +1,60 @@
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Operations;
+
+/// <summary>The silence of a node that is out of service. A node has at most one, and one that a user has set is left alone.</summary>
+public sealed class NodeSilences(SilenceService silences, AlertStore alerts, TimeProvider time)
+{
+    /// <summary>The reason by which a silence is known to belong to the action.</summary>
+    private const string Reason = OperationKind.OutOfService;
+
+    /// <summary>Follows an action. If it takes a node out of service or returns it, this sets or ends the node's silence too.</summary>
+    internal async Task AroundAsync(OperationRun run, LiveCluster cluster, Func<Task> follow)
+    {
+        if (run.Now.Kind == OperationKind.OutOfService)
+            await StartAsync(run, cluster.Head);
+        try
+        {
+            await follow();
+        }
+        finally
+        {
+            // The silence also ends after a failure, because a node that does not come back is worth an alert.
+            if (run.Now.Kind is OperationKind.InService or OperationKind.OutOfService)
+                await EndIfInServiceAsync(run, cluster.Head);
+        }
+    }
+
+    private async Task StartAsync(OperationRun run, ClusterHead cluster)
+    {
+        var node = run.Now.Subject;
+        if (await FindAsync(cluster, node) is { Reason: not Reason } theirs)
+        {
+            var minutes = Math.Ceiling((theirs.Until - time.GetUtcNow()).TotalMinutes);
+            run.Find([$"The alerts of {node} keep the silence that {theirs.By} has set. It ends in {minutes:0} min."]);
+            return;
+        }
+
+        var started = await silences.StartAsync(run.Now.By, cluster.Name, node, ActionDefaults.SilenceMinutes, Reason, run.Ending);
+        if (started.Error is { } error)
+            throw new OperationFailedException($"{error.Message}");
+        run.Find([$"The alerts of {node} are silenced until it returns, for at most {ActionDefaults.SilenceMinutes} minutes."]);
+    }
+
+    private async Task EndIfInServiceAsync(OperationRun run, ClusterHead cluster)
+    {
+        var node = run.Now.Subject;
+        if (ServiceEdits.RecordOf(cluster.Topology, node) is null && await FindAsync(cluster, node) is { Reason: Reason })
+            await silences.EndAsync(run.Now.By, cluster.Name, node, CancellationToken.None);
+    }
+
+    private async Task<AlertSilence?> FindAsync(ClusterHead cluster, string node)
+    {
+        var stored = await alerts.ReadAsync(cluster.Id, CancellationToken.None);
+        return stored.Silences.FirstOrDefault(silence => silence.Node == node && silence.Until > time.GetUtcNow());
+    }
+}

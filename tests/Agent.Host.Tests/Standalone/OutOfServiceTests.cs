@@ -1,0 +1,63 @@
+namespace ClusterPortal.Agent.Host.Tests.Standalone;
+
+/// <summary>A pair without a portal whose directors are also its real servers, patched with the agent's commands.</summary>
+public sealed class OutOfServiceTests : IDisposable
+{
+    private const string Services = """
+        virtualServices:
+        - name: web
+          group: vip
+          address: 10.88.0.50
+          port: 80
+          check: { type: connect, intervalMs: 200 }
+          realServers: [{ address: 10.88.0.1 }, { address: 10.88.0.2 }]
+        - name: admin
+          group: vip
+          address: 10.88.0.50
+          port: 81
+          check: { type: "on" }
+          realServers: [{ address: 10.88.0.1, drain: true }, { address: 10.88.0.3 }]
+        """;
+
+    private ServingPair Pair { get; } = new(ipv6: false);
+
+    public void Dispose() => Pair.Dispose();
+
+    [RootFact]
+    public void A_director_that_is_a_real_server_leaves_reboots_and_is_returned_from_the_other_node()
+    {
+        FormDirectors();
+        var before = Topology();
+
+        var output = Pair.Command(1, "out-of-service");
+        Assert.Matches("(?s)moves from a to b.*a can be switched off", output);
+        Assert.True(Pair.Holds(2));
+        Assert.Contains("a can be switched off", Pair.Command(2, "out-of-service a"));
+        Assert.Contains("Run: clusterportal-agent in-service a", Pair.Command(2, "status"));
+        Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "out-of-service b", exitCode: 1));
+
+        Pair.Kill(1);
+        Pair.Start(1);
+        Pair.WaitForStatus(1, "2 of 2 votes");
+        Pair.WaitForStatus(2, "2 of 2 votes");
+        Assert.False(Pair.Holds(1));
+
+        Assert.Contains("admin/10.88.0.1:81 stays drained", Pair.Command(2, "in-service a"));
+        Assert.Equal(before, Topology());
+        Assert.Contains("in-service a: done", Pair.Command(1, "in-service"));
+        Assert.Contains("b still gets connections as a real server of web", Pair.Command(2, "standby"));
+    }
+
+    private void FormDirectors()
+    {
+        var named = Pair.Wrapper;
+        Pair.Wrapper = host => ["env", "CLUSTERPORTAL_SIMULATE_IPVS=1", .. named(host)];
+        Pair.Form();
+        File.WriteAllText(Pair.PathOf("edit.yaml"), Pair.Command(1, "export") + Services);
+        Pair.Command(1, $"apply -f {Pair.PathOf("edit.yaml")} --no-wait");
+        Pair.Command(1, """edit --add '/groups/vip/resources={"kind": "director", "name": "lvs"}'""");
+    }
+
+    /// <summary>Without the first line, which names the revision.</summary>
+    private string Topology() => Pair.Command(1, "export").Split('\n', 2)[1];
+}
