@@ -55,7 +55,9 @@ public static class ProblemCode
     /// <manual severity="warning" subject="node" details="guides/migration.md"/>
     public const string NodeObserving = "node-observing";
 
-    /// <summary>It takes no groups. This is info if it could run none anyway, or if the topology declares the standby.</summary>
+    /// <summary>
+    /// It takes no groups. This is info if it could run none anyway, if it is out of service, or if the topology declares the standby.
+    /// </summary>
     /// <manual severity="warning, info" subject="node" details="everyday.md#patch-and-reboot-each-node"/>
     public const string NodeStandby = "node-standby";
 

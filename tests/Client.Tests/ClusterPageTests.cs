@@ -74,6 +74,42 @@ public sealed class ClusterPageTests : Circuit
     }
 
     [Fact]
+    public void Taking_a_node_out_of_service_shows_its_three_steps_and_the_command()
+    {
+        var page = Press(Visit(), "#nodes tbody tr:first-child", "Take out of service…");
+
+        Assert.Equal(["Drain lvs-master as a real server of http", "Move its groups away: lvs", "Silence its alerts"],
+            page.FindAll("dialog .steps strong").Select(step => step.TextContent));
+        Assert.Equal("clusterportal out-of-service lvs-master -c web-pair", page.Find(".cli pre").TextContent);
+    }
+
+    [Fact]
+    public void A_node_that_is_out_of_service_keeps_its_result_on_the_page_and_can_return()
+    {
+        var status = Samples.Healthy();
+        var longAgo = Samples.Now.AddMinutes(-10);
+        var left = status.Topology.Nodes[0] with { Standby = true, OutOfService = new() { Standby = true } };
+        ClusterOperation operation = new()
+        {
+            Id = Guid.NewGuid(),
+            Kind = OperationKind.OutOfService,
+            Subject = left.Name,
+            By = "li",
+            StartedAt = longAgo,
+            EndedAt = longAgo,
+            State = OperationState.Done,
+            Findings = ["lvs-master can be switched off."],
+        };
+        var topology = status.Topology with { Nodes = [left, .. status.Topology.Nodes.Skip(1)] };
+        Portal.Status = status with { Topology = topology, Operations = [operation] };
+
+        var page = Press(Visit(), "#nodes tbody tr:first-child", "Return to service…");
+
+        Assert.Equal("lvs-master can be switched off.", page.Find(".operation .findings").TextContent);
+        Assert.Equal("clusterportal in-service lvs-master -c web-pair", page.Find(".cli pre").TextContent);
+    }
+
+    [Fact]
     public void A_harmless_action_that_is_refused_says_so_in_a_dialog()
     {
         Portal.Refusal = new PortalError("forbidden", "");

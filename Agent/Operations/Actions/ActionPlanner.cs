@@ -33,8 +33,10 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         var services = ServiceServer.On(topology, node).Where(one => ServerHealth.Candidates(one.Service).Contains(one.Server))
             .Select(one => one.Service.Name).Distinct(StringComparer.Ordinal).ToList();
-        return services.Count == 0 ? null
-            : (Sentence)$"In standby, {node} still gets connections as a real server of {Some(services)}. Before a reboot, use out-of-service.";
+        if (services.Count == 0)
+            return null;
+        return $"In standby, {node} still gets connections as a real server of {Some(services)}. "
+            + $"Before a reboot, use out-of-service.";
     }
 
     public Answer<ActionPlan> Plan() => request.Kind switch

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Operations.Actions;
 
-/// <summary>What the directors' tables show of a real server that leaves or returns. Null always means that nothing is waited for.</summary>
+/// <summary>What the directors' tables show of a real server that leaves or returns. Null means that nothing is waited for.</summary>
 internal static class DrainProgress
 {
     /// <summary>In a large fleet a node's counters may date from before the drain, and their zero then proves nothing.</summary>

@@ -14,7 +14,7 @@ internal sealed class InServicePlanner(ClusterView before, string node)
         {
             Why = $"{node} is back in service",
             Change = topology => ServiceEdits.Return(topology, node),
-            Withdrawal = now => ServiceEdits.RecordOf(now.Topology, node) is null ? null : (Sentence)$"{node} was taken out of service again.",
+            Withdrawal = Withdrawal,
             WaitsFor = now => WaitsForNode(ClusterView.Of(now)) ?? relocation.WaitsFor(now),
             Failure = relocation.Failure,
             Findings = now => relocation.Findings(now).Concat(LeftAsItWas(ClusterView.Of(now))),
@@ -25,6 +25,9 @@ internal sealed class InServicePlanner(ClusterView before, string node)
     private IEnumerable<string> GroupsThatMayReturn() => before.Groups
         .Where(group => group.Plan?.Candidates.Any(one => one.Node == node && one.Reason == ExclusionReason.Standby) == true)
         .Select(group => group.Name);
+
+    private Sentence? Withdrawal(ClusterStatus now) =>
+        ServiceEdits.RecordOf(now.Topology, node) is null ? null : (Sentence)$"{node} was taken out of service again.";
 
     private Sentence? WaitsForNode(ClusterView view)
     {

@@ -15,6 +15,8 @@ public static class Adviser
         var server = operation.Subject.Split('/', 2); // service/address:port
         return operation.Kind switch
         {
+            OperationKind.OutOfService => new OperationRequest(OperationKind.InService, Node: operation.Subject),
+            OperationKind.InService => new OperationRequest(OperationKind.OutOfService, Node: operation.Subject),
             OperationKind.Standby => new OperationRequest(OperationKind.Online, Node: operation.Subject),
             OperationKind.Online => new OperationRequest(OperationKind.Standby, Node: operation.Subject),
             OperationKind.Maintenance => new OperationRequest(OperationKind.EndMaintenance, Node: operation.Subject),
@@ -33,11 +35,14 @@ public static class Adviser
     public static bool IsHarmless(OperationRequest request, Answer<TopologyPlan> plan) =>
         request is not { Kind: OperationKind.Move } && plan is { Value: { Impacts: [], Caveats: [], Refusal: null } predicted }
         && (predicted.LatentImpacts.Count == 0 || request.Kind == OperationKind.Standby) // that is what a standby is for
+        && (predicted.Notes.Count == 0 || request.Kind != OperationKind.Standby) // a note names the traffic that a standby leaves
         && predicted.Problems.All(problem => problem.Standing == true);
 
     public static Advice Of(ClusterStatus status, OperationRequest request, DateTimeOffset now) => request.Kind switch
     {
         OperationKind.Standby or OperationKind.Maintenance => OfNode(status, request, now, Grade.Told, quiet: request.Kind == OperationKind.Standby ? Grade.AtOnce : Grade.Told),
+        OperationKind.OutOfService or OperationKind.InService =>
+            new Advice(Grade.Told, request.Kind, request.Node ?? "", Data(("node", request.Node ?? ""))),
         OperationKind.Fence or OperationKind.ConfirmFenced => OfNode(status, request with { Node = request.Target }, now, Grade.Typed, Grade.Typed),
         _ when IsRelease(request) => new Advice(Grade.Told, "release", request.Group ?? "", Data(("group", request.Group ?? ""))),
         OperationKind.Move or OperationKind.Restart => OfGroup(status, request, now),

@@ -10,7 +10,7 @@ public static class NodeStanding
     {
         var view = ClusterView.Of(status, now);
         if (view.ReportOf(node.Name) is { } report)
-            return OwnWord(report);
+            return OwnWord(report, status.Topology.Nodes.Any(one => one.Name == node.Name && one.OutOfService is not null));
         if (view.IsSeenByPeers(node.Name))
             return ("warn", "agent-away");
         // A portal that has restarted has no report of a node that is down.
@@ -22,7 +22,7 @@ public static class NodeStanding
         return ("unknown", node.Report is null ? "never" : "stale");
     }
 
-    private static (string Grade, string Word) OwnWord(NodeReport report)
+    private static (string Grade, string Word) OwnWord(NodeReport report, bool isOutOfService)
     {
         var membership = report.Membership;
         if (report.IsObserving())
@@ -31,6 +31,8 @@ public static class NodeStanding
             return ("bad", "no-quorum");
         if (membership.Maintenance)
             return ("warn", "maintenance");
+        if (isOutOfService)
+            return ("warn", "out-of-service");
         if (membership.Standby)
             return ("warn", "standby");
         if (report.Groups.Any(g => g.State is GroupState.Failed or GroupState.Blocked))

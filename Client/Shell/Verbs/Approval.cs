@@ -14,8 +14,11 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
 {
     private const int PauseSeconds = 10;
 
-    public static Approval Of(ParseResult parsed, TimeProvider time, CancellationToken cancel) =>
-        new(parsed.GetValue(Flags.Allow) ?? ActionDefaults.AllowanceOf(parsed.CommandResult.Command.Name), parsed.GetValue(Flags.Yes), time, cancel);
+    public static Approval Of(ParseResult parsed, TimeProvider time, CancellationToken cancel)
+    {
+        var allowance = parsed.GetValue(Flags.Allow) ?? ActionDefaults.AllowanceOf(parsed.CommandResult.Command.Name);
+        return new(allowance, parsed.GetValue(Flags.Yes), time, cancel);
+    }
 
     /// <summary>The agent's default for a change of the topology: it may restart and move, but a stop needs --allow.</summary>
     public void RefuseStops(ShownPlan forecast)

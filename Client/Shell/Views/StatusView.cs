@@ -95,6 +95,7 @@ internal sealed partial class StatusView
                 null => _view.IsSeenByPeers(node.Name) ? "not-reporting" : _view.Reports.Count > 0 ? "offline" : "unknown",
                 { Quorate: false } => "no-quorum",
                 { Maintenance: true } => "maintenance",
+                _ when _view.Status.Topology.Nodes.Any(n => n.Name == node.Name && n.OutOfService is not null) => "out-of-service",
                 { Standby: true } => "standby",
                 _ => "online",
             },

@@ -31,7 +31,7 @@ public sealed class OutOfServiceTests : IDisposable
 
         var output = Pair.Command(1, "out-of-service");
         Assert.Matches("(?s)moves from a to b.*a can be switched off", output);
-        Assert.True(Pair.Holds(2));
+        Assert.Matches("vip +started +b", Pair.Command(1, "get groups"));
         Assert.Contains("a can be switched off", Pair.Command(2, "out-of-service a"));
         Assert.Contains("Run: clusterportal-agent in-service a", Pair.Command(2, "status"));
         Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "out-of-service b", exitCode: 1));
@@ -40,7 +40,7 @@ public sealed class OutOfServiceTests : IDisposable
         Pair.Start(1);
         Pair.WaitForStatus(1, "2 of 2 votes");
         Pair.WaitForStatus(2, "2 of 2 votes");
-        Assert.False(Pair.Holds(1));
+        Assert.Matches("a +out-of-service", Pair.Command(1, "get nodes"));
 
         Assert.Contains("admin/10.88.0.1:81 stays drained", Pair.Command(2, "in-service a"));
         Assert.Equal(before, Topology());

@@ -116,6 +116,8 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         for (var until = cluster.Elapsed + plan.ThroughWithin; cluster.Elapsed < until; AwaitReports())
         {
             var status = Status();
+            if (plan.Withdrawal(status) is { } withdrawal)
+                return withdrawal.ToString();
             var failure = plan.Failure(status);
             if (failure is null && plan.WaitsFor(status) is not null)
                 continue;

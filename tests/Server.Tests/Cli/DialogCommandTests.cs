@@ -71,6 +71,7 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
             new(OperationKind.Drain, Service: "s", RealServer: "[2001:db8::1]:80"), new(OperationKind.SelfTest, Service: "s"),
             new(OperationKind.Undrain, Service: "s", RealServer: "192.0.2.1:80"), new(OperationKind.Fence, Target: "n"),
             new(OperationKind.RunCheck, Node: "n", Service: "s", RealServer: "192.0.2.1:80"), new(OperationKind.ConfirmFenced, Target: "n"),
+            new(OperationKind.OutOfService, Node: "n"), new(OperationKind.InService, Node: "n"),
             new(OperationKind.RotateKeys), new(OperationKind.CheckTakeOver), new(OperationKind.TakeOver), new(OperationKind.HandBack),
         ];
         string[] commands =

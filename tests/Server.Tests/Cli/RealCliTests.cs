@@ -30,6 +30,8 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         await _user.OkAsync("move", "job", "a");
         Assert.True(cluster.Job.Runs(1));
         await _user.OkAsync("restart", "job");
+        await _user.OkAsync("out-of-service", "c");
+        await _user.OkAsync("in-service", "c");
         await _user.OkAsync("maintenance", "c");
         Assert.Matches(@"\nc +maintenance ", await _user.OkAsync("get", "nodes"));
         await _user.OkAsync("end-maintenance", "c");

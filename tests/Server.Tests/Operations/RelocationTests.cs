@@ -101,8 +101,8 @@ public sealed class RelocationTests
     public void A_waiting_move_ends_when_a_later_one_replaces_it_and_leaves_that_ones_pin_alone()
     {
         var plan = Plan(new(OperationKind.Move, Group: "vip", Target: "lb2"));
-        Assert.Null(plan.Failure(After("vip → lb2", "vip → lb1")) ?? plan.Failure(After("other", "vip → lb2")));
-        Assert.NotNull(plan.Failure(After("vip → lb1", "vip → lb2")));
+        Assert.Null(plan.Withdrawal(After("vip → lb2", "vip → lb1")) ?? plan.Withdrawal(After("other", "vip → lb2")));
+        Assert.NotNull(plan.Withdrawal(After("vip → lb1", "vip → lb2")));
         Assert.Null(plan.Afterwards(After("vip → lb1", "vip → lb2"), true));
 
         static ClusterStatus After(params string[] newestFirst) => Before with

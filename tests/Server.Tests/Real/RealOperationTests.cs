@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Http.Json;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Real;
@@ -19,6 +21,33 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
         await cluster.DoAsync(OperationKind.Move, new { group = "job", target = "a" });
         await cluster.UntilAsync(s => s.Problems!.All(p => p.Code != ProblemCode.GroupPinned), "the moves back have left no pin");
         await cluster.DoAsync(OperationKind.Restart, new { group = "vip" });
+    });
+
+    [RootFact]
+    public Task A_serving_director_leaves_and_returns_across_a_restart_of_the_portal() => shared.TellAsync(output, async cluster =>
+    {
+        var http = cluster.Topology.VirtualServices[0];
+        var served = http with { RealServers = [.. http.RealServers, new() { Name = "a", Address = "10.88.0.1" }] };
+        (await cluster.PutAsync(cluster.Topology with { VirtualServices = [served] })).Dispose();
+        var before = await cluster.UntilAsync(s => s.Nodes[0].Report!.Checks.Count(c => c.State == CheckState.Up) == 2, "both answer");
+
+        var left = await cluster.DoAsync(OperationKind.OutOfService, new { node = "a" });
+        Assert.Equal("a can be switched off.", left.Findings[^1]);
+        Assert.Equal(before.Cluster.Revision + 2, left.Revision); // the drain, and then the standby
+        Assert.True(cluster.Job.Runs(2) && !cluster.Job.Runs(1));
+        using (var last = await cluster.Api.PostAsJsonAsync("clusters/real/actions/out-of-service", new { node = "b" }))
+            Assert.Equal(HttpStatusCode.Conflict, last.StatusCode);
+
+        await cluster.EndPortalAsync("TERM");
+        await cluster.StartPortalAsync();
+        await cluster.UntilAsync(s => RealCluster.Runs(s, "b") && s.Alerts.Silences is [{ Node: "a" }], "a is still silenced");
+        await cluster.DoAsync(OperationKind.InService, new { node = "a" });
+        var after = await cluster.UntilAsync(s => s.Alerts.Silences.Count == 0, "the silence has ended");
+        Assert.Equal(CanonicalJson.Write(before.Topology), CanonicalJson.Write(after.Topology));
+
+        (await cluster.PutAsync(cluster.Topology)).Dispose();
+        await cluster.DoAsync(OperationKind.Move, new { group = "vip", target = "a" });
+        await cluster.DoAsync(OperationKind.Move, new { group = "job", target = "a" });
     });
 
     [RootFact]

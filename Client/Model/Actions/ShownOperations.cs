@@ -1,0 +1,28 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Model.Actions;
+
+/// <summary>Which operations every page of a cluster shows.</summary>
+internal static class ShownOperations
+{
+    private static readonly TimeSpan AfterTheirEnd = TimeSpan.FromSeconds(20);
+
+    public static IEnumerable<ClusterOperation> Of(ClusterStatus status, DateTimeOffset now) =>
+        status.Operations.Where(operation => operation.EndedAt is null).Concat(JustEnded(status, now)).Concat(OfNodesOutOfService(status))
+            .DistinctBy(operation => operation.Id);
+
+    /// <summary>Whoever acts on a node must read the result before switching that node off.</summary>
+    public static bool ShowsFindings(ClusterOperation operation) =>
+        operation.Kind is OperationKind.OutOfService or OperationKind.InService or OperationKind.Standby;
+
+    /// <summary>The last success and the last failure, so that a series of actions does not fill the screen.</summary>
+    private static IEnumerable<ClusterOperation> JustEnded(ClusterStatus status, DateTimeOffset now) => status.Operations
+        .Where(operation => now - operation.EndedAt < AfterTheirEnd)
+        .OrderByDescending(operation => operation.EndedAt).DistinctBy(operation => operation.State == OperationState.Done);
+
+    /// <summary>A drain takes minutes, so its user may be away when the node can be switched off. The result stays until it returns.</summary>
+    private static IEnumerable<ClusterOperation> OfNodesOutOfService(ClusterStatus status) => status.Operations
+        .Where(operation => operation.Kind == OperationKind.OutOfService)
+        .Where(operation => status.Topology.Nodes.Any(node => node.Name == operation.Subject && node.OutOfService is not null))
+        .OrderByDescending(operation => operation.StartedAt).DistinctBy(operation => operation.Subject, StringComparer.Ordinal);
+}

@@ -1,0 +1,152 @@
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Operations;
+
+/// <summary>What out-of-service and in-service change, and when they are over. lb1 is the director and also a real server.</summary>
+public sealed class OutOfServiceTests
+{
+    private const string Own = "192.0.2.11:80";
+
+    private static readonly ClusterTopology Topology = WithServers(Samples.Topology("c"),
+        new() { Address = "192.0.2.11" }, new() { Address = "192.0.2.21" }, new() { Name = "web1", Address = "198.51.100.21" },
+        new() { Address = "192.0.2.21", Port = 81, Drain = true }, new() { Address = "192.0.2.22" });
+
+    private static readonly ClusterTopology Drained = ServiceEdits.DrainNode(Topology, "lb1");
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_return_undoes_exactly_what_was_changed_however_often_both_are_repeated(bool wasInStandby)
+    {
+        var before = Topology with { Nodes = [.. Topology.Nodes.Select(n => n with { Standby = wasInStandby && n.Name == "web1" })] };
+
+        var left = ServiceEdits.TakeOut(ServiceEdits.TakeOut(before, "web1"), "web1");
+        var returned = ServiceEdits.Return(ServiceEdits.Return(left, "web1"), "web1");
+
+        Assert.Equal([false, true, true, true, false], left.VirtualServices[0].RealServers.Select(server => server.Drain));
+        Assert.True(left.Nodes[2].Standby);
+        Assert.Equal(CanonicalJson.Write(before), CanonicalJson.Write(returned));
+    }
+
+    [Fact]
+    public void A_rollback_neither_returns_a_node_nor_takes_one_out_again()
+    {
+        var left = ServiceEdits.TakeOut(Topology, "lb1");
+        var editedWhileOut = left with { Description = "new" };
+        var editedAfterReturn = Topology with { Description = "new" };
+
+        Assert.Equal(CanonicalJson.Write(left), CanonicalJson.Write(RollbackTarget.Of(Topology, editedWhileOut, left)));
+        Assert.Equal(CanonicalJson.Write(Topology), CanonicalJson.Write(RollbackTarget.Of(left, editedAfterReturn, Topology)));
+    }
+
+    [Fact]
+    public void Agents_before_the_record_keep_a_topology_that_they_can_read()
+    {
+        var status = Status(Topology).With("web2", report => report with { AgentVersion = "0.5.0" });
+        status = status with
+        {
+            Nodes = [.. status.Nodes.Select(n => n with { Report = n.Report! with { MaxGroups = 64, Observations = [] } })],
+        };
+
+        Assert.Equal("Agents older than 0.6.0 cannot read outOfService. Upgrade web2 first.",
+            OlderAgents.Refusal(Topology, Drained, status)?.Message);
+    }
+
+    [Fact]
+    public void A_director_keeps_its_groups_until_its_own_connections_have_ended()
+    {
+        var drain = Plan(OperationKind.OutOfService, "lb1", Status(Topology));
+        Assert.False(drain.Change!(Topology).Nodes[0].Standby);
+        Assert.Equal($"http/{Own} still gets new connections", drain.WaitsFor(Status(Drained))?.ToString());
+        Assert.Equal($"http/{Own}: 3 connections are still open", drain.WaitsFor(Status(Drained, weight: 0, open: 3))?.ToString());
+
+        var idle = Status(Drained, weight: 0);
+        Assert.Null(drain.WaitsFor(idle) ?? drain.Failure(idle) ?? drain.Withdrawal(idle));
+        var leave = drain.Afterwards(idle, false)!;
+        Assert.True(leave.Change!(Drained).Nodes[0].Standby);
+        Assert.Equal("vip still runs on lb1", leave.WaitsFor(idle)?.ToString());
+    }
+
+    [Fact]
+    public void The_groups_stay_if_their_successor_is_lost_during_the_drain()
+    {
+        var drain = Plan(OperationKind.OutOfService, "lb1", WithSuccessor(Status(Topology), "possible"));
+
+        Assert.StartsWith("No other node can take over vip any more.",
+            drain.Failure(WithSuccessor(Status(Drained, weight: 0), "ruled-out"))?.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_whose_vote_is_needed_is_not_said_to_be_safe_to_switch_off()
+    {
+        var plan = Plan(OperationKind.OutOfService, "lb2", Status(Topology).Without("web2"));
+        var left = Status(plan.Change!(Topology));
+
+        Assert.Equal("The vote of lb2 is needed: the other nodes have 2 of the 3 votes for quorum.", plan.Obstacle?.ToString());
+        Assert.Contains("Do not switch lb2 off", plan.Failure(left.Without("web2"))?.ToString(), StringComparison.Ordinal);
+        Assert.Null(plan.WaitsFor(left) ?? plan.Failure(left));
+    }
+
+    [Fact]
+    public void The_return_is_over_when_the_server_gets_connections()
+    {
+        var plan = Plan(OperationKind.InService, "lb1", Status(Drained, weight: 0));
+
+        Assert.Equal($"http/{Own} gets no connections yet", plan.WaitsFor(Status(Topology, weight: 0))?.ToString());
+        Assert.Null(plan.WaitsFor(Status(Topology)));
+    }
+
+    [Fact]
+    public void Every_action_that_waits_notices_that_its_goal_was_withdrawn()
+    {
+        var start = Status(Topology);
+        var inStandby = start.With("lb1", report => report with { Membership = report.Membership with { Standby = true } });
+        var stopped = start with { Topology = Topology with { Groups = [Topology.Groups[0] with { Disabled = true }] } };
+        var maintained = Topology with { Nodes = [.. Topology.Nodes.Select(node => node with { Maintenance = true })] };
+
+        AssertWithdrawn(new(OperationKind.OutOfService, "lb1"), Status(Drained), start);
+        AssertWithdrawn(new(OperationKind.OutOfService, "lb1"), Status(Drained), Status(ServiceEdits.Undrain(Drained, "http/" + Own)));
+        AssertWithdrawn(new(OperationKind.InService, "lb1"), start, Status(Drained));
+        AssertWithdrawn(new(OperationKind.Drain, Service: "http", RealServer: Own), Status(Drained), start);
+        AssertWithdrawn(new(OperationKind.Standby, "lb1"), inStandby, start);
+        AssertWithdrawn(new(OperationKind.Maintenance, "lb1"), Status(maintained), start);
+        AssertWithdrawn(new(OperationKind.Move, Group: "vip", Target: "lb2"), start, stopped);
+        AssertWithdrawn(new(OperationKind.Restart, Group: "vip"), start, stopped);
+
+        void AssertWithdrawn(OperationRequest request, ClusterStatus underWay, ClusterStatus withdrawn)
+        {
+            var plan = new ActionPlanner(request, start).Plan().Value!;
+            Assert.True(plan.Withdrawal(underWay) is null, $"{request.Kind} is withdrawn too early");
+            Assert.True(plan.Withdrawal(withdrawn) is not null, $"{request.Kind} goes on");
+        }
+    }
+
+    [Fact]
+    public void A_standby_names_the_traffic_that_it_leaves()
+    {
+        Assert.Contains("real server of http", Plan(OperationKind.Standby, "web1", Status(Topology)).Note?.ToString(), StringComparison.Ordinal);
+        Assert.Null(Plan(OperationKind.Standby, "lb1", Status(Drained)).Note);
+    }
+
+    private static ActionPlan Plan(string kind, string node, ClusterStatus status) => new ActionPlanner(new(kind, node), status).Plan().Value!;
+
+    private static ClusterTopology WithServers(ClusterTopology topology, params RealServer[] servers) =>
+        topology with { VirtualServices = [topology.VirtualServices[0] with { RealServers = servers }] };
+
+    /// <summary>With this entry for lb1's own server in its table.</summary>
+    private static ClusterStatus Status(ClusterTopology topology, uint weight = 1, uint open = 0) =>
+        Pictures.Healthy(topology, "lb1").With("lb1", report =>
+        {
+            var directing = report.Serving().Directing(topology.VirtualServices[0]);
+            DestinationReport own = new() { Remote = Own, Forward = "Route", Weight = weight, ActiveConnections = open };
+            return directing with { Table = directing.Table with { Services = [directing.Table.Services[0] with { Destinations = [own] }] } };
+        });
+
+    private static ClusterStatus WithSuccessor(ClusterStatus status, string verdict) => status.With("lb1", report => report with
+    {
+        Placement = [new() { Group = "vip", Target = "lb1", Candidates = [new("lb1", "chosen", 0, "preferred"), new("lb2", verdict, 0, "")] }],
+    });
+}
