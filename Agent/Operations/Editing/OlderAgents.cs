@@ -31,6 +31,8 @@ public static class OlderAgents
     {
         if (topology.Groups.SelectMany(group => group.Resources).Any(resource => resource is DirectorResource { Timeouts: not null }))
             yield return "timeouts";
+        if (topology.Nodes.Any(node => node.OutOfService is not null))
+            yield return "outOfService";
     }
 
     private static PortalError? NewInFourth(ClusterTopology before, ClusterTopology after, ClusterStatus status)
