@@ -13,7 +13,7 @@ namespace ClusterPortal.Agent.Demo;
 
 /// <summary>
 /// For the demo on a kernel without ip_vs: a simulated IPVS table that nftables also carries out. It balances TCP over IPv4 by direct
-/// routing, at random in proportion to the weights, whatever the scheduler.
+/// routing, at random, and in proportion to the weights unless the scheduler ignores them.
 /// </summary>
 internal sealed class DemoForwarder(IKernel kernel) : IForwardingTable
 {

@@ -71,7 +71,9 @@ internal static class ForwarderRules
     private static IEnumerable<string> Service(IpvsServiceEntry entry, IReadOnlySet<IPAddress> own)
     {
         var key = entry.Service.Key;
-        var servers = entry.Destinations.Select(d => (Name: NameOf(key, d.Key), d.Key.Address, d.Weight)).ToList();
+        var highestWeight = IpvsSchedulers.IgnoresWeights(entry.Service.Scheduler) ? 1 : uint.MaxValue;
+        var servers = entry.Destinations
+            .Select(d => (Name: NameOf(key, d.Key), d.Key.Address, Weight: Math.Min(d.Weight, highestWeight))).ToList();
         var (shares, total) = (new List<string>(), 0L);
         foreach (var (name, _, weight) in servers.Where(server => server.Weight > 0))
         {

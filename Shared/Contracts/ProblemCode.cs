@@ -255,9 +255,9 @@ public static class ProblemCode
 
     /// <summary>
     /// Its director has no real server that takes connections, or lacks the service. A fallback does not count, unless no real server is
-    /// declared.
+    /// declared. This is a warning if no director resource holds the service.
     /// </summary>
-    /// <manual severity="critical" subject="service" details="load-balancing.md#health-checks"/>
+    /// <manual severity="critical, warning" subject="service" details="load-balancing.md#health-checks"/>
     public const string ServiceDead = "service-dead";
 
     /// <summary>It fails the check or the self-test of the director that gets its clients. This is info if it is drained.</summary>

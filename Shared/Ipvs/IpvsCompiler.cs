@@ -20,7 +20,10 @@ public static class IpvsCompiler
         return new IpvsTable([.. services.Select(s => Compile(s, isUp))]);
     }
 
-    /// <summary>The virtual services that a group's director resources hold: those they name, else all that name the group.</summary>
+    /// <summary>
+    /// The virtual services that a group's director resources hold: those they name, else all of the group. A service without a group
+    /// belongs to the one that has its VIP, unless a director names it.
+    /// </summary>
     public static IReadOnlyList<VirtualService> ServicesOf(ClusterTopology topology, Group group)
     {
         ArgumentNullException.ThrowIfNull(topology);
@@ -28,7 +31,23 @@ public static class IpvsCompiler
         var directors = group.Resources.OfType<DirectorResource>().ToList();
         var named = directors.SelectMany(d => d.VirtualServices).ToHashSet(StringComparer.Ordinal);
         var takesOwn = directors.Exists(d => d.VirtualServices.Count == 0);
+        if (takesOwn)
+            named.UnionWith(ImpliedServices(topology, group));
         return [.. topology.VirtualServices.Where(s => (takesOwn && s.Group == group.Name) || named.Contains(s.Name))];
+    }
+
+    /// <summary>The group whose director holds each virtual service, by the service's name. A service that none holds is missing.</summary>
+    public static IReadOnlyDictionary<string, Group> Holders(ClusterTopology topology)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        var holders = new Dictionary<string, Group>(StringComparer.Ordinal);
+        foreach (var group in topology.Groups)
+        {
+            foreach (var service in ServicesOf(topology, group))
+                holders.TryAdd(service.Name, group);
+        }
+
+        return holders;
     }
 
     /// <summary>One service with its destinations.</summary>
@@ -90,6 +109,17 @@ public static class IpvsCompiler
         ForwardingMethod.Ipip => IpvsForwarding.Tunnel,
         _ => IpvsForwarding.Route,
     };
+
+    private static IEnumerable<string> ImpliedServices(ClusterTopology topology, Group group)
+    {
+        var homeless = topology.VirtualServices.Where(service => service is { Group: null, Address: not null }).ToList();
+        if (homeless.Count == 0)
+            return [];
+        var vips = group.Resources.OfType<IpResource>().Select(vip => Addresses.Parse(vip.Address)).OfType<IPAddress>().ToHashSet();
+        var named = topology.Groups.SelectMany(one => one.Resources).OfType<DirectorResource>().SelectMany(one => one.VirtualServices);
+        return homeless.Where(service => Addresses.Parse(service.Address!) is { } address && vips.Contains(address))
+            .Select(service => service.Name).Except(named, StringComparer.Ordinal);
+    }
 
     private static IpvsService Service(VirtualService service)
     {

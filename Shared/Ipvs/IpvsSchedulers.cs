@@ -9,6 +9,9 @@ public static class IpvsSchedulers
     /// <value>ipvsadm's -b.</value>
     public static IReadOnlyList<string> FlagNames { get; } = ["sh-fallback", "sh-port", "mh-fallback", "mh-port", "flag-1", "flag-2", "flag-3"];
 
+    /// <summary>These only ask whether a weight is 0 (ip_vs_rr.c, ip_vs_lc.c, ip_vs_dh.c).</summary>
+    public static bool IgnoresWeights(string scheduler) => scheduler is "rr" or "lc" or "dh";
+
     /// <summary>linux/ip_vs.h IP_VS_SVC_F_SCHED_SH_FALLBACK and the like.</summary>
     /// <exception cref="ArgumentException">There is no such flag.</exception>
     public static IpvsServiceFlags Flag(string name) => name switch

@@ -139,6 +139,8 @@ internal static class ProblemRemedies
 
     public static Sentence MakeAvailable(string nodes) => $"Make {nodes} available again.";
 
+    internal static Sentence HoldService => $"Set the service's \"group\" to a group with a director resource, or remove the service.";
+
     public static Sentence RaiseWeight => $"End a drain, raise a weight, or add a real server.";
 
     public static Sentence ReachServers(string node) =>

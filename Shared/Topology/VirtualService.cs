@@ -8,7 +8,7 @@ public sealed record VirtualService
 {
     public required string Name { get; init; }
 
-    /// <value>The group whose address it hangs on.</value>
+    /// <value>The group whose director holds it. Unless set, the one that has its VIP.</value>
     public string? Group { get; init; }
 
     /// <value><see cref="IpvsProtocol.Tcp"/> by default.</value>

@@ -14,8 +14,12 @@ internal static class LastServers
             yield break;
         var nodes = new ServerNodes(topology);
         var view = ClusterView.Of(status);
-        foreach (var service in topology.VirtualServices.Where(s => !topology.Groups.Any(g => g.Name == s.Group && g.Disabled)))
+        var holders = IpvsCompiler.Holders(topology);
+        foreach (var service in topology.VirtualServices)
         {
+            var group = service.Group ?? holders.GetValueOrDefault(service.Name)?.Name;
+            if (topology.Groups.Any(one => one.Name == group && one.Disabled))
+                continue;
             var hosts = view.HealthOf(service.Name).Taking(service).Select(nodes.Of);
             if (hosts.FirstOrDefault() is { } node && hosts.All(other => other == node))
                 yield return (node, service.Name);

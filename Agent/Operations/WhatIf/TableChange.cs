@@ -16,7 +16,9 @@ internal sealed class TableChange(ClusterView view, ClusterTopology before, Clus
     public IReadOnlyList<HurtConnections> Hurt(Func<string, string?> leaving)
     {
         var hurt = new List<HurtConnections>();
-        var groups = before.VirtualServices.ToLookup(s => s.Name, s => s.Group, StringComparer.Ordinal);
+        var holders = IpvsCompiler.Holders(before);
+        var groups = before.VirtualServices
+            .ToLookup(s => s.Name, s => s.Group ?? holders.GetValueOrDefault(s.Name)?.Name, StringComparer.Ordinal);
         ILookup<(string, string), IpvsOperation>? operations = null;
         foreach (var report in view.Reports)
         {

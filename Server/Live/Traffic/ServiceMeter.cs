@@ -12,6 +12,9 @@ internal sealed class ServiceMeter
     private (string Incarnation, DateTimeOffset ReadAt, double UptimeMs, ServiceReport Service)? _last;
     private List<(string Name, TrafficValues Rates)> _rates = [];
 
+    /// <value>Clients reached this director at the last sample.</value>
+    public bool GetsClients { get; set; }
+
     /// <summary>The rates between the last two readings, the whole service's first; empty while they are not known.</summary>
     public IReadOnlyList<(string Name, TrafficValues Rates)> Take(NodeReport report, ServiceReport service)
     {

@@ -56,10 +56,17 @@ public sealed class TrafficMeter
         {
             var key = (status.Cluster.Id, service.Name!, report.Node);
             var meter = earlier.GetValueOrDefault(key) ?? new();
-            if (!_meters.TryAdd(key, meter) || meter.Take(report, service) is not [var (_, total), ..] rates)
+            if (!_meters.TryAdd(key, meter))
                 continue;
-            // An idle standby says nothing about the service: counting its zeros would hide that the owner is not reporting.
             var owns = Owns(status.Topology, report, declared[service.Name!].First());
+            var hadClients = meter.GetsClients;
+            meter.GetsClients = owns || report.HeldAddresses().Contains(declared[service.Name!].First().Address, StringComparer.Ordinal);
+            if (meter.Take(report, service) is not [var (_, total), ..] rates)
+                continue;
+            // A standby that is also a real server counts again what the owner has forwarded to it.
+            if (!meter.GetsClients && !hadClients)
+                continue;
+            // An idle former owner says nothing about the service: counting its zeros would hide that the owner is not reporting.
             if (!owns && total.InPackets == 0)
                 continue;
             var minute = (status.Cluster.Id, service.Name!, report.Node, TrafficPeriods.Floor(now, TrafficPeriods.Minute));

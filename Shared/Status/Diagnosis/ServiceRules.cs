@@ -1,6 +1,7 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -14,6 +15,7 @@ internal static class ServiceRules
         .. FailedChecks(view),
         .. view.Reports.SelectMany(report => LostServers(view, report)),
         .. view.Services.Select(service => Dead(view, service)).OfType<Finding>(),
+        .. NotHeld(view.Status.Topology),
         .. view.Reports.SelectMany(Table),
         .. SyncRules.Of(view),
         .. Refusals(view),
@@ -111,7 +113,8 @@ internal static class ServiceRules
                         : ProblemRemedies.RaiseWeight),
             ServiceView.NoWeight when service.Row!.Refused is not [_, ..] =>
                 ($"No real server of {name} accepts new connections.", ProblemRemedies.RaiseWeight),
-            _ => ($"{name} is missing from the IPVS table of {node}, or incomplete there.", ProblemRemedies.CheckEvents(node)),
+            _ => ($"{name} is missing from the IPVS table of {node}, or incomplete there.",
+                NeedsNamedGroup(service) ? ProblemRemedies.HoldService : ProblemRemedies.CheckEvents(node)),
         };
         return new(ProblemCode.ServiceDead, Critical, SubjectKind.Service, name, text.Message, text.Remedy)
         {
@@ -122,6 +125,23 @@ internal static class ServiceRules
             Suspects = service.Checks.Where(c => c.State == CheckState.Down).SelectMany(c => Keys(c.RealServer, ProblemCode.ServerDown))
                 .Concat(Keys(node, ProblemCode.ServersUnreachable)).Concat(Keys(name, ProblemCode.TableRefused)),
         };
+    }
+
+    /// <summary>Agents before 0.6.0 do not find a service's group by its VIP.</summary>
+    private static bool NeedsNamedGroup(ServiceView service) => service is { Declared.Group: null, Row: null }
+        && Version.TryParse(service.Director?.AgentVersion, out var version) && version < new Version(0, 6);
+
+    /// <summary>This is a mistake in the topology and no outage, because no client was served before. So it is only a warning.</summary>
+    private static IEnumerable<Finding> NotHeld(ClusterTopology topology)
+    {
+        var holders = IpvsCompiler.Holders(topology);
+        var disabled = topology.Groups.Where(group => group.Disabled).Select(group => group.Name).ToHashSet(StringComparer.Ordinal);
+        return
+            from service in topology.VirtualServices
+            where !holders.ContainsKey(service.Name) && !disabled.Contains(service.Group ?? "")
+            select new Finding(ProblemCode.ServiceDead, Warning, SubjectKind.Service, service.Name,
+                $"No director resource holds {service.Name}, so it is in no IPVS table.", ProblemRemedies.HoldService)
+            { Data = [("reason", ServiceView.NotInTable)] };
     }
 
     private static IEnumerable<Finding> Refusals(ClusterView view) =>

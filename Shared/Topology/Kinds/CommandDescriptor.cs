@@ -16,10 +16,10 @@ internal sealed class CommandDescriptor : ResourceDescriptor<CommandResource>
 
     protected override void Check(CommandResource command, ClusterTopology topology, string at, Findings findings)
     {
-        Program(command.Start, at + "/start", findings);
-        Program(command.Stop, at + "/stop", findings);
+        CommandForm.WithPath(command.Start, at + "/start", findings);
+        CommandForm.WithPath(command.Stop, at + "/stop", findings);
         if (command.Monitor.Count > 0)
-            Program(command.Monitor, at + "/monitor", findings);
+            CommandForm.WithPath(command.Monitor, at + "/monitor", findings);
     }
 
     protected override CommandResource WithSecrets(CommandResource command, SecretPlaces.Fields secrets) => command with
@@ -37,11 +37,4 @@ internal sealed class CommandDescriptor : ResourceDescriptor<CommandResource>
 
     protected override string NamelessIdentity(CommandResource command) =>
         string.Join('\0', ["command", .. command.Start, "", .. command.Stop]);
-
-    public static void Program(IReadOnlyList<string> command, string at, Findings findings)
-    {
-        if (command.Count == 0 || !command[0].StartsWith('/'))
-            findings.Error(at, "not-absolute",
-                $"A command is a list: the program's absolute path, then its arguments. It is not run through a shell.");
-    }
 }

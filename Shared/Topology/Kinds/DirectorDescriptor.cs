@@ -6,7 +6,7 @@ internal sealed class DirectorDescriptor : ResourceDescriptor<DirectorResource>
 {
     public override Dictionary<string, string> Fields => new(StringComparer.Ordinal)
     {
-        ["DirectorResource.virtualServices"] = "The virtual services to balance. Empty: all that name this group.",
+        ["DirectorResource.virtualServices"] = "The virtual services to balance. Empty: all of this group.",
         ["DirectorResource.syncDaemon"] = "IPVS connection synchronisation, so that connections survive a failover.",
         ["DirectorResource.drift"] =
             "How to treat manual changes to the IPVS table. repair: revert them. adopt: keep them. "
@@ -37,8 +37,11 @@ internal sealed class DirectorDescriptor : ResourceDescriptor<DirectorResource>
             if (findings.Index.DirectedTwice.Contains(name))
                 findings.Error($"{at}/virtualServices/{i}", "duplicate-director", $"{name} is held by two directors.");
         }
-        if (director.Timeouts is { } timeouts)
-            CheckTimeouts(timeouts, at + "/timeouts", findings);
+        foreach (var timeout in director.Timeouts?.Each() ?? [])
+        {
+            if (timeout.Seconds is { } seconds)
+                findings.Range($"{at}/timeouts/{timeout.Field}", seconds, 1, IdleTimeouts.MaxSeconds, " s");
+        }
         if (director.SyncDaemon is not { } daemon)
             return;
         Names.Interface(daemon.Interface, at + "/syncDaemon/interface", findings);
@@ -48,21 +51,6 @@ internal sealed class DirectorDescriptor : ResourceDescriptor<DirectorResource>
         findings.Range(at + "/syncDaemon/ttl", daemon.Ttl, 0, 255);
         if (daemon.Group is not null)
             AddressForm.Check(daemon.Group, at + "/syncDaemon/group", findings);
-    }
-
-    private static void CheckTimeouts(IdleTimeouts timeouts, string at, Findings findings)
-    {
-        foreach (var (own, applied) in timeouts.Each().Zip(findings.Index.Timeouts.Each()))
-        {
-            if (own.Seconds is not { } seconds)
-                continue;
-            findings.Range($"{at}/{own.Field}", seconds, 1, IdleTimeouts.MaxSeconds, " s");
-            if (seconds != applied.Seconds)
-            {
-                findings.Warning($"{at}/{own.Field}", "no-effect", $"Another director sets {own.Field} to {applied.Seconds}. "
-                    + $"A kernel has one value for all services, and the longest applies. Use the same value in both.");
-            }
-        }
     }
 
     protected override DirectorResource WithSecrets(DirectorResource director, SecretPlaces.Fields secrets) => director;

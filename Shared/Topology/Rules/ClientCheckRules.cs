@@ -5,8 +5,6 @@ namespace ClusterPortal.Shared.Topology.Rules;
 /// <summary>The checks with which nodes test a VIP as clients.</summary>
 internal static class ClientCheckRules
 {
-    private static readonly HealthCheck Usual = new();
-
     public static void Check(ClusterTopology topology, Findings findings)
     {
         var places = new List<string>();
@@ -58,23 +56,6 @@ internal static class ClientCheckRules
         else if (check.Type is CheckType.Connect or CheckType.Negotiate && new ClientCheck(home, service, check, "").Port == 0)
         {
             findings.Error(at + "/port", "required", $"This client check needs a port.");
-        }
-        else if (home.ClientCheck is { Type: CheckType.Off })
-        {
-            findings.Warning(at, "no-effect", $"The group {home.Name} has turned its client tests off, so this check does not run.");
-        }
-
-        (string Name, bool IsSet)[] ignored =
-        [
-            ("intervalMs", check.IntervalMs < 1_000), ("failureCount", check.FailureCount != Usual.FailureCount),
-            ("recoveryCount", check.RecoveryCount != Usual.RecoveryCount),
-            ("retryIntervalMs", check.RetryIntervalMs > 0 && check.FailureCount > 1),
-            ("connectsPerNegotiate", check.ConnectsPerNegotiate > 0), ("maintenanceFolder", check.MaintenanceFolder is not null),
-        ];
-        foreach (var (name, _) in ignored.Where(option => option.IsSet))
-        {
-            findings.Warning($"{at}/{name}", "no-effect",
-                $"{name} has no effect on a client check, which runs at most once a second and takes no server out. Remove it.");
         }
     }
 }

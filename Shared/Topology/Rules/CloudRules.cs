@@ -1,5 +1,3 @@
-using ClusterPortal.Shared.Topology.Kinds;
-
 namespace ClusterPortal.Shared.Topology.Rules;
 
 /// <summary>Probe ports and attach commands.</summary>
@@ -21,7 +19,7 @@ internal static class CloudRules
                 if (resource is not IpResource { Attach: { } command } vip)
                     continue;
                 var at = $"/groups/{i}/resources/{j}/attach";
-                CommandDescriptor.Program(command, at, findings);
+                CommandForm.WithPath(command, at, findings);
                 Interval(topology, vip, exceeded, $"/groups/{i}/resources/{j}/monitorIntervalMs", findings);
                 if (++attached == MostAttached + 1)
                     findings.Error(at, "too-many-attached", $"At most {MostAttached} VIPs can have an attach command.");

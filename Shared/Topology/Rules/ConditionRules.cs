@@ -86,13 +86,7 @@ internal static class ConditionRules
 
     private static void Command(IReadOnlyList<string> command, string? user, string at, Findings findings)
     {
-        if (command is not [{ Length: > 0 } program, ..] || (program[0] != '/' && program.AsSpan().ContainsAny('/', ' '))
-            || command.Any(word => word.Contains('\0', StringComparison.Ordinal)))
-        {
-            findings.Error(at + "/command", "command-form",
-                $"A command is a list: a program name or absolute path, then each argument. For shell syntax, start with sh and -c.");
-        }
-
+        CommandForm.WithPathOrName(command, at + "/command", findings);
         if (user is not null && (user.Split(':') is not { Length: <= 2 } parts || !Array.TrueForAll(parts, IsAccount)))
             findings.Error(at + "/user", "name-form", $"\"{user}\" is not a valid account. Write user or user:group.");
 

@@ -11,7 +11,6 @@ internal static class ServiceRules
     {
         Names.Each("/virtualServices", topology.VirtualServices.Select(s => s.Name), $"virtual service", findings);
         var keys = new Dictionary<IpvsServiceKey, string>();
-        var directed = topology.Groups.SelectMany(g => IpvsCompiler.ServicesOf(topology, g)).Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
         var addresses = topology.Groups.DistinctBy(g => g.Name, StringComparer.Ordinal)
             .ToDictionary(g => g.Name, g => g.Resources.OfType<IpResource>().Select(r => AddressForm.Parse(r.Address)).OfType<IPAddress>().ToHashSet(), StringComparer.Ordinal);
         foreach (var (i, service) in topology.VirtualServices.Index())
@@ -22,11 +21,11 @@ internal static class ServiceRules
                 findings.Error(at, "duplicate-virtual-service", $"{service.Name} uses the same address and port, or firewall mark, as {keys[key]}.");
             Scheduling(service, at, findings);
             Persistence(service, address, at, findings);
-            Hanging(service, address, directed, addresses, at, findings);
+            Hanging(service, address, addresses, at, findings);
             CheckRules.Check(service.Check, at + "/check", findings);
             findings.Range(at + "/minimumServers", service.MinimumServers ?? 1, 0, 65_535);
-            if (service.FallbackCommand is { } command && (command.Count == 0 || !command[0].StartsWith('/')))
-                findings.Error(at + "/fallbackCommand", "not-absolute", $"A fallback command is a list: the program's absolute path, then its arguments. It is not run through a shell.");
+            if (service.FallbackCommand is { } command)
+                CommandForm.WithPath(command, at + "/fallbackCommand", findings);
             RealServerRules.Check(service, address, at, findings);
         }
     }
@@ -100,14 +99,16 @@ internal static class ServiceRules
     }
 
     /// <summary>Somebody holds the service, and its address.</summary>
-    /// <param name="directed">Names of the services that some director holds.</param>
     /// <param name="addresses">Those of each group.</param>
-    private static void Hanging(VirtualService service, IPAddress? address, HashSet<string> directed, Dictionary<string, HashSet<IPAddress>> addresses, string at, Findings findings)
+    private static void Hanging(VirtualService service, IPAddress? address, Dictionary<string, HashSet<IPAddress>> addresses, string at, Findings findings)
     {
         if (service.Group is { } name)
             findings.Known(at + "/group", name, addresses.Keys, $"group");
-        if (!directed.Contains(service.Name))
-            findings.Warning(at, "not-directed", $"No director resource holds {service.Name}: it will not be in any IPVS table. Add a director to its group.");
+        if (!findings.Index.Holders.ContainsKey(service.Name))
+        {
+            findings.Warning(at, "not-directed", $"No director resource holds {service.Name}: it will not be in any IPVS table. "
+                + $"Set its group to one with a director, whose virtualServices must be empty or name it.");
+        }
         if (service.Group is { } group && address is not null && addresses.TryGetValue(group, out var held) && !held.Contains(address))
             findings.Warning(at + "/address", "address-not-in-group",
                 $"{service.Address} is not a VIP of the group {group}, so its traffic does not follow the group.");

@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Ipvs;
+
 namespace ClusterPortal.Shared.Topology.Rules;
 
 /// <summary>Finds the parts of a topology by name. Searching a list for each entry would take hours on a large document.</summary>
@@ -15,8 +17,8 @@ internal sealed class TopologyIndex(ClusterTopology topology)
         .GroupBy(held => held.Service, held => held.Director, StringComparer.Ordinal)
         .Where(directors => directors.Any(name => name != directors.First())).Select(g => g.Key).ToHashSet(StringComparer.Ordinal);
 
-    /// <value>The idle timeouts that apply on the directors.</value>
-    public IdleTimeouts Timeouts { get; } = IdleTimeouts.Of(topology);
+    /// <value>The group whose director holds a service, by the service's name.</value>
+    public IReadOnlyDictionary<string, Group> Holders => field ??= IpvsCompiler.Holders(topology);
 
     /// <value>The group of each promotable resource.</value>
     public ILookup<string, Group> Promotable { get; } = topology.Groups

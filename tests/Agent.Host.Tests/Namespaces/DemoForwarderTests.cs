@@ -11,6 +11,17 @@ public sealed class DemoForwarderTests
 
     private static readonly IpvsServiceKey Web = new(IpvsProtocol.Tcp, AgentCluster.Vip, 80, 0, Ipv6: false);
 
+    [Theory]
+    [InlineData("wlc", 6)]
+    [InlineData("lc", 2)]
+    [InlineData("rr", 2)]
+    public void Weights_count_only_where_IPVS_counts_them(string scheduler, int shares)
+    {
+        var servers = ((uint[])[5, 1, 0]).Select((weight, i) => new IpvsDestination { Key = Server(i + 1), Weight = weight });
+        var table = new IpvsTable([new IpvsServiceEntry(new IpvsService { Key = Web, Scheduler = scheduler }, [.. servers])]);
+        Assert.Contains($"random mod {shares} ", ForwarderRules.Script(table, new HashSet<IPAddress>()), StringComparison.Ordinal);
+    }
+
     [RootFact]
     public void New_connections_follow_the_weights_and_a_drained_server_keeps_its_open_one()
     {

@@ -129,6 +129,8 @@ internal static class RemedyCases
         new(NoStandby, "standby", $"{Pair} | standby host2", "Make (host.) available => clusterportal online $1"),
         new(ServiceDead, "drained", $"{Balanced} | clusterportal drain http 10.0.0.1:80", Run),
         new(ServiceDead, "checks fail", $"{Balanced} | the server stops", "Start the service => the server starts"),
+        new(ServiceDead, "no director", $"{Trio} | start | http has the server 10.0.0.1 | after 1 s",
+            "or remove the service => http is removed"),
         new(ServerDown, "stopped", $"{Balanced} | the server stops", "Start the service => the server starts"),
         new(ServersUnreachable, "route", $"{Balanced} | host2 has no route", "the route from (host.) to => $1 has a route"),
         new(FewerDirectors, "standby", $"{Trio} | web is routed | web is active-active | start | standby host2",

@@ -83,6 +83,7 @@ internal sealed class TroubledCluster
                 });
                 break;
             case ["http", "has", "the", "server", var address]: Balance(address); break;
+            case ["http", "is", "removed"]: Save(Cluster.Topology with { VirtualServices = [] }); break;
             case ["the", "server", var does]: _serversAnswer = does == "starts"; break;
             case [var node, "has", var article, "route"]: _unrouted = article == "no" ? node : null; break;
             default: _player.Do(line); break;

@@ -30,6 +30,18 @@ public sealed class TrafficMeterTests
     }
 
     [Fact]
+    public void A_standby_that_is_a_real_server_does_not_count_its_share_again()
+    {
+        for (var sample = 0; sample < 6; sample++)
+        {
+            _directors.Run(1, _meter);
+            _directors.Counted["lb2"] += 25 * TrafficMeter.SampleSeconds;
+        }
+
+        Assert.Equal([(0, 100, 30)], Minutes());
+    }
+
+    [Fact]
     public void Counters_that_start_again_cause_no_spike_and_no_dip()
     {
         _directors.Run(3, _meter);

@@ -61,7 +61,11 @@ public class IdleTimeoutTests
     {
         var other = new DirectorResource { Name = "other", Timeouts = new IdleTimeouts { TcpSeconds = 60, TcpFinSeconds = 0 } };
         var topology = With(Long);
-        topology = topology with { Groups = [.. topology.Groups, new Group { Name = "other", Resources = [other] }] };
+        topology = topology with
+        {
+            Groups = [.. topology.Groups, new Group { Name = "other", Resources = [other] }],
+            VirtualServices = [Samples.Service, Samples.Service with { Name = "second", Group = "other", Address = "192.168.2.9" }],
+        };
         Assert.Equal(["error /groups/1/resources/0/timeouts/tcpFinSeconds", "warning /groups/1/resources/0/timeouts/tcpSeconds"],
             TopologyRules.Check(topology).Where(p => p.Pointer.Contains("/timeouts/", StringComparison.Ordinal))
                 .Select(p => $"{p.Severity} {p.Pointer}").Order(StringComparer.Ordinal));

@@ -1,0 +1,20 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Topology.Effects;
+
+/// <summary>A row of <see cref="FieldEffects"/>: when a field does not do what its author expects, and what to tell them.</summary>
+/// <typeparam name="T">The part that has the field, with the surroundings that decide its effect.</typeparam>
+/// <param name="Field">Its path within the part, as in <c>persistence/netmask</c>.</param>
+internal sealed record FieldEffect<T>(string Field, Func<T, bool> Misleads, Func<T, Sentence> Warning)
+{
+    public string Code { get; init; } = "no-effect";
+}
+
+/// <summary>The rows for one kind of part.</summary>
+/// <param name="Always">Fields that have an effect with every value that the other rules accept.</param>
+/// <param name="Rows">A field may have several. The first that fits gives the warning.</param>
+internal sealed record FieldTable<T>(IReadOnlyList<string> Always, IReadOnlyList<FieldEffect<T>> Rows)
+{
+    public IEnumerable<FieldEffect<T>> Misleading(T part) =>
+        Rows.Where(row => row.Misleads(part)).DistinctBy(row => row.Field, StringComparer.Ordinal);
+}
