@@ -222,6 +222,9 @@ public interface IIpvs
 
     /// <summary>The same one by one, for tables of any size.</summary>
     IEnumerable<IpvsConnection> EnumerateConnections() => Connections();
+
+    /// <summary>The same as the kernel's text, for a <see cref="Ipvs.ConnectionScan"/>. A simulated table has none.</summary>
+    Stream OpenConnections() => Stream.Null;
 }
 
 public sealed record IpvsRefusal(IpvsOperation Operation, KernelException Reason);

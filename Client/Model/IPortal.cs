@@ -83,6 +83,10 @@ public interface IPortal
     Task<Answer<TrafficHistory>> Traffic(
         string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default);
 
+    /// <summary>Which client of a virtual service is on which real server, read from its director now.</summary>
+    Task<Answer<ConnectionList>> Connections(
+        string cluster, string service, ConnectionFilter filter, CancellationToken cancellationToken = default);
+
     /// <summary>What clients got from these groups and services until a moment (null: now).</summary>
     Task<Answer<ClusterAvailability>> Availability(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> subjects,
         DateTimeOffset? at, CancellationToken cancellationToken = default);

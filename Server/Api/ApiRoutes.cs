@@ -17,6 +17,7 @@ public static class ApiRoutes
         StatusApi.Map(api);
         ReportApi.Map(api);
         TrafficApi.Map(api);
+        ConnectionsApi.Map(api);
         AvailabilityApi.Map(api);
         EventsApi.Map(api);
         AlertsApi.Map(api);

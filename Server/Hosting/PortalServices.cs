@@ -125,6 +125,7 @@ public static class PortalServices
     {
         services.AddSingleton<TrafficMarks>();
         services.AddSingleton<TrafficService>();
+        services.AddSingleton<ConnectionService>();
         services.AddHostedService<TrafficRecorder>();
         services.AddHostedService<TrafficRollup>();
         services.AddSingleton<AvailabilityService>().AddSingleton<IncidentService>();

@@ -23,7 +23,7 @@ namespace ClusterPortal.Server.Pages;
 public sealed partial class Portal(
     Refusals refusals, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
     AdmissionService admission, WhatIfService whatIf, OperationStore operationStore, ExportService exports,
-    TrafficService traffic, AvailabilityService availability, IncidentService incidents,
+    TrafficService traffic, ConnectionService connectionLists, AvailabilityService availability, IncidentService incidents,
     ReadinessService readiness, SealingKey sealing, DatabaseFailureLog failures,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,

@@ -80,11 +80,15 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
     /// <value>For drill: how long.</value>
     public int Seconds { get; init; }
 
-    /// <value>For run-check and self-test: the virtual service's name.</value>
+    /// <value>For run-check, self-test and connections: the virtual service's name.</value>
     public string? Service { get; init; }
 
     /// <value>For run-check: address:port; null: every real server.</value>
     public string? RealServer { get; init; }
+
+    /// <value>For connections. Its client is a network, and its real server an address or address:port.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ConnectionFilter? Filter { get; init; }
 
     /// <value>For cut-over: one of <see cref="CutOverStep"/>.</value>
     public string? Step { get; init; }
@@ -109,6 +113,10 @@ public sealed record CommandResult(bool Ok, string? Error = null, IReadOnlyList<
     /// <value>For check-draft.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DraftAnswer? Draft { get; init; }
+
+    /// <value>For connections.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ConnectionList? Connections { get; init; }
 
     /// <value>For support-files.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

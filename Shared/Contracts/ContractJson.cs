@@ -18,6 +18,7 @@ namespace ClusterPortal.Shared.Contracts;
 [JsonSerializable(typeof(ProbeTargets))]
 [JsonSerializable(typeof(AgentCommand))]
 [JsonSerializable(typeof(CommandResult))]
+[JsonSerializable(typeof(ConnectionList))]
 [JsonSerializable(typeof(CutOverAnswer))]
 [JsonSerializable(typeof(EnrollRequest))]
 [JsonSerializable(typeof(EnrollResponse))]

@@ -129,12 +129,12 @@ public sealed class AgentDaemonTests : IDisposable
     public async Task Each_verb_is_accepted_from_its_senders_and_from_no_other()
     {
         string[] portal = ["standby", "online", "move", "cleanup", "fence", "confirm-fenced", "drill", "run-check", "self-test",
-            AgentDescription.Verb, DraftCheck.Verb, "cut-over", "restart"];
+            AgentDescription.Verb, DraftCheck.Verb, "cut-over", "restart", "connections"];
         string[] socket = ["status", "report", "ipvs-list", "standby", "online", "move", "cleanup", "confirm-fenced", "drill", "cut-over",
             SoleCopy.Verb, SoleCopy.UnverifiedVerb, SoleCopy.AcceptVerb, "restart", "incarnation", "take-over", "snapshot", "attribute",
             "accept-database", "rebuild"];
         string[] member = ["report", "cleanup", "confirm-fenced", DraftCheck.Verb, "held-revision", "store-revision", "cut-over",
-            "standby", "online", "fence", "restart", AgentDescription.Verb, "events", "event-history", "run-check"];
+            "standby", "online", "fence", "restart", AgentDescription.Verb, "events", "event-history", "run-check", "connections"];
         await using var daemon = Daemon(StateDirectory.Open(_folder["a"]));
         daemon.Start();
         Assert.True(daemon.Replacement.TryKeepPlace()); // restart is refused from now on

@@ -19,6 +19,26 @@ public sealed class TrafficPageTests : Circuit
     }
 
     [Fact]
+    public void An_operator_lists_connections_on_request_and_is_told_of_a_cut()
+    {
+        var page = Service();
+        Assert.Empty(page.FindAll("[aria-labelledby=connections] table"));
+        page.Find("[aria-labelledby=connections] input").Change("198.51.100.7");
+        page.Find("[aria-labelledby=connections] select").Change("192.168.2.253:80");
+        page.Find("[aria-labelledby=connections] form").Submit();
+        Assert.Equal(["198.51.100.7:40000", "TCP 192.168.2.254:80", "192.168.2.253:80", "ESTABLISHED", "899"],
+            page.WaitForElements("[aria-labelledby=connections] td").Select(cell => cell.TextContent));
+        Assert.Contains("The list was cut at 100.", page.Markup, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_viewer_is_not_offered_the_connections()
+    {
+        Portal.User = new("li", Roles.Viewer);
+        Assert.Empty(Service().FindAll("[aria-labelledby=connections]"));
+    }
+
+    [Fact]
     public void A_cluster_three_minutes_old_is_not_green_for_a_day()
     {
         Portal.History.Clear();

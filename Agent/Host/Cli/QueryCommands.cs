@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterPortal.Agent.Host.Cli.Standalone;
 using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Client.Shell.Errors;
@@ -13,7 +15,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary>The commands of <c>clusterportal</c> that only read a file or the members' reports.</summary>
+/// <summary>The commands of <c>clusterportal</c> that only read a file or ask the members.</summary>
 internal static class QueryCommands
 {
     public static IEnumerable<Command> All() =>
@@ -27,6 +29,7 @@ internal static class QueryCommands
             Run(GetVerb.Readiness(), PrintReadiness),
         ]),
         Run(PreviewVerb.Build(), Preview),
+        Run(ConnectionsVerb.Build(), PrintConnections),
     ];
 
     private static Command Run(Command command, Action<ParseResult, Printer> action)
@@ -57,6 +60,25 @@ internal static class QueryCommands
         printer.Print(
             JsonSerializer.SerializeToNode(readiness, ContractJson.Default.FailoverReadiness)!, () => FailoverView.Lines(readiness));
     }
+
+    private static void PrintConnections(ParseResult args, Printer printer)
+    {
+        var status = Status(args);
+        var channel = new MemberChannel(Members.ThroughAgent(args.GetRequiredValue(ChangeSession.StateFolder)), status);
+        var answer = new ConnectionQuery(status, channel)
+            .ReadAsync(ConnectionsVerb.ServiceOf(args), ConnectionsVerb.FilterOf(args), CancellationToken.None).GetAwaiter().GetResult();
+        if (answer.Error is { } error)
+            throw new CliException(ExitCodeOf(error), error.Problems is [var mistake, ..] ? mistake.Message : error.Message);
+        ConnectionsVerb.Print(answer.Value!, JsonSerializer.SerializeToNode(answer.Value, ContractJson.Default.ConnectionList)!, printer);
+    }
+
+    private static ExitCode ExitCodeOf(PortalError error) => error.Code switch
+    {
+        Codes.Invalid => ExitCode.Invalid,
+        Codes.NotFound => ExitCode.NotFound,
+        Codes.Conflict => ExitCode.Conflict,
+        _ => ExitCode.Unreachable,
+    };
 
     private static void Preview(ParseResult args, Printer printer)
     {

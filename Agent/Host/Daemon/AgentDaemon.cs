@@ -145,7 +145,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
             new ControlRequests(host.Identity, host.IncarnationText, status, here, cluster, Director, cutOver, _handovers),
             new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts,
                 _resources.Coordinated,
-            _inspection.SupportFiles, () => Memory.Redactor, _health.Unserved, new(host.State, Memory, _revisions, status, relay));
+            _inspection.SupportFiles, () => Memory.Redactor, _health.Unserved, new(host.State, Memory, _revisions, status, relay),
+            new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time));
     }
 
     private void EndObserving(CutOverCommands cutOver)

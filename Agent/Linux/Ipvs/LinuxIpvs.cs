@@ -106,6 +106,8 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
 
     public IReadOnlyList<IpvsConnection> Connections() => [.. EnumerateConnections()];
 
+    public Stream OpenConnections() => new FileStream(ConnectionsFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
+
     public IEnumerable<IpvsConnection> EnumerateConnections()
     {
         try

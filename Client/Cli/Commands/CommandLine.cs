@@ -49,6 +49,7 @@ internal static class CommandLine
         [
             LoginCommands.Login(), LoginCommands.Logout(), StatusCommand.Build(), GetCommand.Build(), EventsCommand.Build(),
             ImportCommand.Build(), CollectCommand.Build(), ReportCommand.Build(), AlertCommands.Build(), AvailabilityCommand.Build(),
+            ConnectionsCommand.Build(),
             ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), .. EditCommands.All(), RollbackCommand.Build(),
             .. FileVerbs.All().Select(verb => Session.Run(verb.Command, session =>
             {

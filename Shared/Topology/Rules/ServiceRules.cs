@@ -100,7 +100,8 @@ internal static class ServiceRules
 
     /// <summary>Somebody holds the service, and its address.</summary>
     /// <param name="addresses">Those of each group.</param>
-    private static void Hanging(VirtualService service, IPAddress? address, Dictionary<string, HashSet<IPAddress>> addresses, string at, Findings findings)
+    private static void Hanging(
+        VirtualService service, IPAddress? address, Dictionary<string, HashSet<IPAddress>> addresses, string at, Findings findings)
     {
         if (service.Group is { } name)
             findings.Known(at + "/group", name, addresses.Keys, $"group");

@@ -26,6 +26,11 @@ internal sealed class StubbornIpvs : IIpvs
 
     public void LoadFtpHelper() => FtpHelperLoads++;
 
+    /// <value>Gives the text of the connection table.</value>
+    public Func<Stream> ConnectionTable { get; set; } = () => Stream.Null;
+
+    public Stream OpenConnections() => ConnectionTable();
+
     public IpvsReading Read() => _table.Read();
 
     public IReadOnlyList<IpvsRefusal> Apply(IReadOnlyList<IpvsOperation> operations)

@@ -17,7 +17,8 @@ public sealed class DemoForwarderTests
     [InlineData("rr", 2)]
     public void Weights_count_only_where_IPVS_counts_them(string scheduler, int shares)
     {
-        var servers = ((uint[])[5, 1, 0]).Select((weight, i) => new IpvsDestination { Key = Server(i + 1), Weight = weight });
+        var servers = ((uint[])[5, 1, 0]).Select((weight, i) =>
+            new IpvsDestination { Key = Server(i + 1), Forwarding = IpvsForwarding.Route, Weight = weight });
         var table = new IpvsTable([new IpvsServiceEntry(new IpvsService { Key = Web, Scheduler = scheduler }, [.. servers])]);
         Assert.Contains($"random mod {shares} ", ForwarderRules.Script(table, new HashSet<IPAddress>()), StringComparison.Ordinal);
     }

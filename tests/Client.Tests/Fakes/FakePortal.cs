@@ -88,6 +88,14 @@ public sealed class FakePortal : IPortal
         string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(Recorded?.Invoke(hours) ?? TrafficSamples.History(at ?? Now, hours, realServer)));
 
+    /// <summary>One connection of the client that was asked for, in a list that is cut.</summary>
+    public Task<Answer<ConnectionList>> Connections(
+        string cluster, string service, ConnectionFilter filter, CancellationToken cancellationToken = default)
+    {
+        ConnectionEntry one = new("TCP", filter.Client + ":40000", "192.168.2.254:80", filter.RealServer ?? "", "ESTABLISHED", 899);
+        return Task.FromResult(Answers.Ok(new ConnectionList(["lvs-master"], [one], filter.Limit, ConnectionListEnd.Limit, 101)));
+    }
+
     public Task<IReadOnlyList<RevisionInfo>> Revisions(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<RevisionInfo>>(
         [

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Inspection.Readiness;
 using ClusterPortal.Agent.Host.Peers.Portal;
@@ -14,7 +15,7 @@ internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
     Replacement replacement, DraftChecker drafts, CoordinatedCopies copies, Func<IReadOnlyList<SupportFile>> supportFiles,
     Func<Redactor> secrets,
-    UnservedGroups unserved, MemberCommands members) : ICommandExecutor
+    UnservedGroups unserved, MemberCommands members, ConnectionLister connections) : ICommandExecutor
 {
     private readonly Row[] _rows =
     [
@@ -37,6 +38,7 @@ internal sealed class CommandTable(
         new("drill", Portal: AtOnce(here.Practise), Socket: call => control.Drill(call.Command)),
         new("run-check", Portal: here.RunCheckAsync, Member: c => new(secrets().Clean(here.RunCheckForMember(c)))),
         new("self-test", Portal: here.SelfTestAsync),
+        new(ConnectionList.Verb, Portal: connections.ListForPortalAsync, Member: c => new(connections.ListForMember(c))),
         new(AgentDescription.Verb, Portal: NodeCommands.DescribeAsync,
             Member: c => new(NodeCommands.DescribeAsync(c).GetAwaiter().GetResult())),
 
