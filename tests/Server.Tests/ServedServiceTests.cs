@@ -29,7 +29,7 @@ public sealed class ServedServiceTests
         var view = Directing([Port with { Stalls = true }, Port with { Stalls = true, RealServer = Web2 }]);
         var problem = Assert.Single(view.Problems);
         Assert.Equal((ProblemCode.NotServed, ProblemSeverity.Critical, "http"), (problem.Code, problem.Severity, problem.Subject));
-        Assert.Contains("conntrack", problem.Remedy, StringComparison.Ordinal);
+        Assert.Contains("conntrack", problem.Remedy.Message, StringComparison.Ordinal);
         Assert.Equal(("not-served", "stalls", "http"), (view.Verdict.Word, view.Verdict.Data["reason"], view.Verdict.Data["what"]));
     }
 
@@ -39,7 +39,7 @@ public sealed class ServedServiceTests
         var problem = Assert.Single(Directing([Port with { Completes = true }, Port with { Stalls = true, RealServer = Web2 }]).Problems);
         Assert.Equal(ProblemCode.PartlyServed, problem.Code);
         Assert.Contains($"second ({Web2})", problem.Message, StringComparison.Ordinal);
-        Assert.StartsWith($"Drain second ({Web2})", problem.Remedy, StringComparison.Ordinal);
+        Assert.StartsWith($"Drain second ({Web2})", problem.Remedy.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class ServedServiceTests
             .With("lb1", r => r with { Checks = [r.Checks[0], r.Checks[1] with { FailsSelfTest = true, Detail = "no VIP on lo" }] });
         var problem = Assert.Single(ClusterView.Of(status).Problems);
         Assert.Equal($"Real server {Web2} of http fails the self-test: no VIP on lo", problem.Message);
-        Assert.Contains("survives a reboot", problem.Remedy, StringComparison.Ordinal);
+        Assert.Contains("survives a reboot", problem.Remedy.Message, StringComparison.Ordinal);
     }
 
     [Fact]
