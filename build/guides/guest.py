@@ -7,6 +7,7 @@ import os
 import shlex
 import shutil
 import subprocess
+from pathlib import Path
 
 from host import HERE, LOGIN, Host
 from page import Failure
@@ -14,12 +15,15 @@ from processes import Group, run
 
 # They take most of a boot's time.
 MASKED = ["systemd-udev-trigger", "ifupdown-pre", "systemd-binfmt", "systemd-random-seed", "modprobe@"]
+MASKED_UNITS = [f"systemd.mask={unit}.service" for unit in MASKED]
 
 
 class Guest(Host):
+    WORD = "guest"
+
     def __init__(self, lab, name, words):
         super().__init__(lab, name, words)
-        self.trigger = next((word[6:] for word in words if word.startswith("guest=")), "")
+        self.trigger = next(word.partition("=")[2] for word in words if word.startswith(self.WORD))
         self.image = self.folder / "image"
         self.sessions = Group(f"{lab.name}/{name}.ssh")
 
@@ -30,22 +34,27 @@ class Guest(Host):
     def prepare_for(self, line):
         if self.image.exists() or line.startswith("apt-get ") or self.trigger not in line:
             return
-        if not shutil.which("linux.uml"):
-            raise Failure(f"{self.name} needs the package user-mode-linux.")
+        self.require_kernel()
         self.shut_down()
         run(*self.environment(), "unshare", "--mount", HERE / "machine", "write_image")
         run("truncate", "--size=512M", self.folder / "sdb", self.lab.folder / "sdc")
         self.on()
         self.wait()
 
+    def require_kernel(self) -> None:
+        if not shutil.which("linux.uml"):
+            raise Failure(f"{self.name} needs the package user-mode-linux.")
+
     def machine(self):
         if not self.image.exists():
             return super().machine()
+        return [*self.environment(), *self.boot_command()]
+
+    def boot_command(self) -> list[str | Path]:
         # A guest has one processor, and switches between its processes much faster when they share one of this machine's.
         processors = sorted(os.sched_getaffinity(0))
         processor = processors[list(self.lab.hosts).index(self.name) % len(processors)]
-        return [*self.environment(), *f"taskset -c {processor} unshare --mount --pid --fork".split(), HERE / "machine", "boot_guest",
-                *(f"systemd.mask={unit}.service" for unit in MASKED)]
+        return [*f"taskset -c {processor} unshare --mount --pid --fork".split(), HERE / "machine", "boot_guest", *MASKED_UNITS]
 
     def cut_power(self):
         super().cut_power()

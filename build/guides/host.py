@@ -14,6 +14,12 @@ LOGIN = ("env -i HOME=/root USER=root LOGNAME=root LANG=C.UTF-8 DEBIAN_FRONTEND=
          "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin").split()
 # The kernel is shared with this machine.
 CONFINED = ["setpriv", "--bounding-set=-sys_time,-sys_module,-sys_rawio,-syslog,-mknod,-audit_control,-audit_read,-wake_alarm"]
+# systemd counts firewalld as started before it has loaded its rules. In a guest, that can take another half minute.
+BOOTED = """
+systemctl is-system-running --wait | grep -qxE 'running|degraded' || exit
+systemctl is-active --quiet firewalld || exit 0
+busctl get-property org.fedoraproject.FirewallD1 /org/fedoraproject/FirewallD1 org.fedoraproject.FirewallD1 state | grep -q RUNNING
+"""
 
 
 def network(address):
@@ -100,8 +106,7 @@ class Host:
     def wait(self):
         def booted():
             with contextlib.suppress(Failure):
-                state = subprocess.run(self.command("systemctl is-system-running --wait"), stdin=subprocess.DEVNULL, capture_output=True)
-                return state.stdout.strip() in (b"running", b"degraded")
+                return subprocess.run(self.command(BOOTED), stdin=subprocess.DEVNULL, capture_output=True).returncode == 0
 
         wait_for(300, lambda: not self.group.runs() or booted(), f"{self.name} does not finish booting.")
         if not self.group.runs():

@@ -11,6 +11,7 @@ from guest import Guest
 from host import HERE, Host
 from page import Failure
 from processes import Group, run, wait_for
+from qemu import QemuGuest
 
 REPOSITORY = HERE.parent.parent
 PREVIOUS_PACKAGES = REPOSITORY / "out/previous"
@@ -21,6 +22,13 @@ CLIENT = {"client": ["172.16.0.10"]}
 def with_control_network(hosts):
     """Commands reach a guest through its last card."""
     return {name: [*words, f"10.77.2.{n}"] for n, (name, words) in enumerate(hosts.items(), 11)}
+
+
+def kind_of_host(words: list[str]) -> type[Host]:
+    for kind in (Guest, QemuGuest):
+        if any(word.startswith(kind.WORD) for word in words):
+            return kind
+    return Host
 
 
 class Lab:
@@ -35,7 +43,7 @@ class Lab:
     def load(self):
         file = self.folder / "hosts.json"
         hosts = json.loads(file.read_text()) if file.exists() else {}
-        self.hosts = {name: (Guest if "guest" in " ".join(words) else Host)(self, name, words) for name, words in hosts.items()}
+        self.hosts = {name: kind_of_host(words)(self, name, words) for name, words in hosts.items()}
 
     def host(self, name):
         if name not in self.hosts:
@@ -71,7 +79,7 @@ class Lab:
             host.wait()
 
     def offer(self, packages, agent):
-        for file in [HERE / "first-boot", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
+        for file in [HERE / "first-boot", HERE / "traffic", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
             shutil.copy(file, self.share)
         if PREVIOUS_PACKAGES.exists():
             shutil.copytree(PREVIOUS_PACKAGES, self.share / "previous")
