@@ -18,8 +18,12 @@ public static class ManualMoves
             "remove" => "uninstall",
             "by-symptom" => "other-symptoms",
             "a-vip-for-haproxy" => "an-haproxy-pair-without-a-portal",
+            "test-a-failover" => "rehearse-a-failover",
+            "4-test-a-failover" => "4-rehearse-a-failover",
             _ => anchor,
         };
+        if (page is not null && page.Has(renamed))
+            return $"{ManualFiles.Root}/{address}#{renamed}";
         // Many problems share their code with an event. Any other name that several pages have would lead into the wrong guide.
         var holders = ManualContents.In("en").SelectMany(part => part).Where(entry => entry.Article.Has(renamed)).ToList();
         var holder = holders is [var only] ? only : holders.Find(entry => entry.Address == "problems");

@@ -7,7 +7,7 @@ namespace ClusterPortal.Machines.Tests.Services;
 /// <summary>The cluster that a page of docs/guides sets up, in a lab of <c>build/guide</c> with the packages in out/packages.</summary>
 internal sealed class GuideCluster(string page, ITestOutputHelper output) : ServiceCluster(output)
 {
-    private const string Creation = "Create the cluster", Failover = "Test a failover";
+    private const string Creation = "Create the cluster", Failover = "Rehearse a failover";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private static readonly string? KeptLab = Environment.GetEnvironmentVariable("PORTAL_LAB");
