@@ -28,6 +28,8 @@ def network(address):
 
 
 class Host:
+    BOOT_SECONDS = 300
+
     def __init__(self, lab, name, words):
         self.lab, self.name = lab, name
         self.addresses = [word for word in words if word[0].isdigit()]
@@ -108,7 +110,7 @@ class Host:
             with contextlib.suppress(Failure):
                 return subprocess.run(self.command(BOOTED), stdin=subprocess.DEVNULL, capture_output=True).returncode == 0
 
-        wait_for(300, lambda: not self.group.runs() or booted(), f"{self.name} does not finish booting.")
+        wait_for(self.BOOT_SECONDS, lambda: not self.group.runs() or booted(), f"{self.name} does not finish booting.")
         if not self.group.runs():
             raise Failure(f"{self.name} is off. Its console: {(self.folder / 'console.log').read_text(errors='replace')[-2000:]}")
 

@@ -10,8 +10,12 @@ from page import Failure
 
 # The kernel that "./portal lab -q" boots.
 KERNEL = debian.CACHE.parent / "clusterportal-lab"
-# No guide needs root's own systemd, which would take a sixth of each boot.
-USER_MANAGER = "systemd.mask=user@0.service"
+# Emulation makes every process of a boot expensive, and no guide needs these.
+UNUSED_UNITS = """
+systemd-logind.service systemd-udevd.service systemd-udevd-control.socket systemd-udevd-kernel.socket kmod-static-nodes.service
+systemd-tmpfiles-setup-dev.service systemd-sysusers.service systemd-update-utmp.service systemd-update-utmp-runlevel.service
+dev-hugepages.mount dev-mqueue.mount sys-kernel-debug.mount sys-kernel-tracing.mount
+""".split()
 
 
 def fetch_kernel() -> None:
@@ -23,6 +27,7 @@ def fetch_kernel() -> None:
 
 class QemuGuest(Guest):
     WORD = "qemu"
+    BOOT_SECONDS = 900
 
     def require_kernel(self) -> None:
         if not (shutil.which("qemu-system-x86_64") and shutil.which("cpio")):
@@ -30,4 +35,5 @@ class QemuGuest(Guest):
         fetch_kernel()
 
     def boot_command(self) -> list[str | Path]:
-        return ["unshare", "--pid", "--fork", HERE / "machine", "boot_qemu", KERNEL, *MASKED_UNITS, USER_MANAGER]
+        masks = [*MASKED_UNITS, *(f"systemd.mask={unit}" for unit in UNUSED_UNITS)]
+        return ["unshare", "--pid", "--fork", HERE / "machine", "boot_qemu", KERNEL, *masks]
