@@ -13,7 +13,8 @@ internal static class PlacementRemedies
         {
             OperationKind.ConfirmFenced => ConfirmFenced(node),
             OperationKind.Cleanup => CleanUp(name, node),
-            OperationKind.Online or StandbyCause.Declared or StandbyCause.Dismissed => StandbyCause.Remedy(remedy.Action, node),
+            OperationKind.Online or StandbyCause.Declared or StandbyCause.Dismissed or StandbyCause.OutOfService =>
+                StandbyCause.Remedy(remedy.Action, node),
             OperationKind.EndMaintenance => EndMaintenance(node),
             "enroll" => EnrolAgain(node),
             "stop-copy" => StopCopy(name, node),

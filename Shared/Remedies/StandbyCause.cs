@@ -7,6 +7,7 @@ public static class StandbyCause
 {
     public const string Declared = "declared";
     public const string Dismissed = "dismissed";
+    internal const string OutOfService = "out-of-service";
 
     /// <summary>Null: if the node is in standby, online ends that. A revoked agent gets no commands, even before it is dismissed.</summary>
     public static string? Of(ClusterStatus status, string node)
@@ -15,13 +16,19 @@ public static class StandbyCause
         if (status.Nodes.FirstOrDefault(other => other.Name == node) is { } agent && (agent is { Enrolled: false, Connected: false }
             || agent.Report?.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Dismissed) == true))
             return Dismissed;
-        return status.Topology.Nodes.Any(other => other.Name == node && other.Standby) ? Declared : null;
+        return status.Topology.Nodes.FirstOrDefault(other => other.Name == node) switch
+        {
+            { Standby: true, OutOfService.Standby: true } => OutOfService,
+            { Standby: true } => Declared,
+            _ => null,
+        };
     }
 
     public static Sentence Remedy(string? cause, string node) => cause switch
     {
         Dismissed => ProblemRemedies.EnrolAgain(node),
         Declared => ProblemRemedies.EndDeclaredStandby(node),
+        OutOfService => ProblemRemedies.ReturnToService(node),
         _ => ProblemRemedies.BringOnline(node),
     };
 

@@ -112,7 +112,7 @@ internal static class NodeRules
         var membership = view.ReportOf(node)?.Membership;
         var isDeclared = view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby);
         var cause = StandbyCause.Of(view.Status, node);
-        if (view.Status.Topology.Nodes.Any(n => n.Name == node && n.OutOfService?.Standby == true))
+        if (cause == StandbyCause.OutOfService)
         {
             yield return new(ProblemCode.NodeStandby, Info, SubjectKind.Node, node,
                 $"{node} is out of service.", ProblemRemedies.ReturnToService(node))

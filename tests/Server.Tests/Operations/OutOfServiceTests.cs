@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Operations;
@@ -125,13 +126,24 @@ public sealed class OutOfServiceTests
     }
 
     [Fact]
+    public void The_remedy_for_its_standby_is_the_return_and_not_an_edit()
+    {
+        var left = Status(ServiceEdits.TakeOut(Topology, "lb2"));
+
+        Assert.Equal("When the work on lb2 is done, return it to service.",
+            StandbyCause.Remedy(StandbyCause.Of(left, "lb2"), "lb2").ToString());
+    }
+
+    [Fact]
     public void A_standby_names_the_traffic_that_it_leaves()
     {
-        Assert.Contains("real server of http", Plan(OperationKind.Standby, "web1", Status(Topology)).Note?.ToString(), StringComparison.Ordinal);
+        var note = Plan(OperationKind.Standby, "web1", Status(Topology)).Note;
+        Assert.Contains("real server of http", note?.ToString(), StringComparison.Ordinal);
         Assert.Null(Plan(OperationKind.Standby, "lb1", Status(Drained)).Note);
     }
 
-    private static ActionPlan Plan(string kind, string node, ClusterStatus status) => new ActionPlanner(new(kind, node), status).Plan().Value!;
+    private static ActionPlan Plan(string kind, string node, ClusterStatus status) =>
+        new ActionPlanner(new(kind, node), status).Plan().Value!;
 
     private static ClusterTopology WithServers(ClusterTopology topology, params RealServer[] servers) =>
         topology with { VirtualServices = [topology.VirtualServices[0] with { RealServers = servers }] };
@@ -142,11 +154,12 @@ public sealed class OutOfServiceTests
         {
             var directing = report.Serving().Directing(topology.VirtualServices[0]);
             DestinationReport own = new() { Remote = Own, Forward = "Route", Weight = weight, ActiveConnections = open };
-            return directing with { Table = directing.Table with { Services = [directing.Table.Services[0] with { Destinations = [own] }] } };
+            var row = directing.Table.Services[0] with { Destinations = [own] };
+            return directing with { Table = directing.Table with { Services = [row] } };
         });
 
     private static ClusterStatus WithSuccessor(ClusterStatus status, string verdict) => status.With("lb1", report => report with
     {
-        Placement = [new() { Group = "vip", Target = "lb1", Candidates = [new("lb1", "chosen", 0, "preferred"), new("lb2", verdict, 0, "")] }],
+        Placement = [new() { Group = "vip", Target = "lb1", Candidates = [new("lb1", "chosen", 0, ""), new("lb2", verdict, 0, "")] }],
     });
 }
