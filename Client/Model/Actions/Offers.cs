@@ -11,13 +11,12 @@ internal static class Offers
     {
         var declared = status.Topology.Nodes.FirstOrDefault(n => n.Name == node.Name);
         var isStandby = declared?.Standby == true || node.Report?.Membership.Standby == true;
-        var isOut = declared is { OutOfService: not null, Standby: true };
-        if (!isOut)
-            yield return new(OperationKind.OutOfService, Node: node.Name); // also to finish one that has only drained the node
         if (declared?.OutOfService is not null)
             yield return new(OperationKind.InService, Node: node.Name);
         else
             yield return new(isStandby ? OperationKind.Online : OperationKind.Standby, Node: node.Name);
+        if (declared is not { OutOfService: not null, Standby: true })
+            yield return new(OperationKind.OutOfService, Node: node.Name); // also to finish one that has only drained the node
         yield return new(declared?.Maintenance == true ? OperationKind.EndMaintenance : OperationKind.Maintenance, Node: node.Name);
         if (NodeStanding.Of(status, node, now).Word != "silent")
             yield break;

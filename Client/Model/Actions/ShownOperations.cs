@@ -20,7 +20,7 @@ internal static class ShownOperations
         .Where(operation => now - operation.EndedAt < AfterTheirEnd)
         .OrderByDescending(operation => operation.EndedAt).DistinctBy(operation => operation.State == OperationState.Done);
 
-    /// <summary>A drain takes minutes, so its user may be away when the node can be switched off. The result stays until it returns.</summary>
+    /// <summary>A drain takes minutes, and its user may look away. So the result stays until the node returns.</summary>
     private static IEnumerable<ClusterOperation> OfNodesOutOfService(ClusterStatus status) => status.Operations
         .Where(operation => operation.Kind == OperationKind.OutOfService)
         .Where(operation => status.Topology.Nodes.Any(node => node.Name == operation.Subject && node.OutOfService is not null))

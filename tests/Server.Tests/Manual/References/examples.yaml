@@ -78,3 +78,12 @@ groups:
       - { kind: command, name: jobs, start: [/opt/jobs/ctl, start], stop: [/opt/jobs/ctl, stop], monitor: [/opt/jobs/ctl, status] }
   - name: guest
     resources: [{ kind: vm, name: vm1, config: /srv/images/vm1.xml, allowMigrate: true }]
+---
+nodes:
+  - name: lb1
+    roles: [director]
+    addresses: [{ path: lan, address: 192.0.2.11 }]
+    standby: true
+    outOfService: { standby: true, drained: ["http/192.0.2.11:80"] }
+  - { name: lb2, roles: [director], addresses: [{ path: lan, address: 192.0.2.12 }] }
+  - { name: voter, addresses: [{ path: lan, address: 192.0.2.13 }] }
