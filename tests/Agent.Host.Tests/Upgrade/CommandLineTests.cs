@@ -34,4 +34,6 @@ public abstract class CommandLineTests(Release release)
     public sealed class ThirdRelease() : SinceSecond(Release.Third);
 
     public sealed class FourthRelease() : SinceSecond(Release.Fourth);
+
+    public sealed class FifthRelease() : SinceSecond(Release.Fifth);
 }

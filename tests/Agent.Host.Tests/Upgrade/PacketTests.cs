@@ -138,7 +138,11 @@ public abstract class PacketTests(Release release)
     /// <summary>Its recording has a relayed command, but not the answer.</summary>
     public sealed class ThirdRelease() : SinceSecond(Release.Third);
 
-    public sealed class FourthRelease() : SinceSecond(Release.Fourth)
+    public sealed class FourthRelease() : SinceFourth(Release.Fourth);
+
+    public sealed class FifthRelease() : SinceFourth(Release.Fifth);
+
+    public abstract class SinceFourth(Release recorded) : SinceSecond(recorded)
     {
         [Fact]
         public void The_answer_to_a_relayed_command_opens() => AssertAnswerOpens();

@@ -16,6 +16,8 @@ public sealed record Release(string Commit)
 
     public static Release Fourth { get; } = new("0e4fe492");
 
+    public static Release Fifth { get; } = new("690bac45");
+
     public Guid Cluster => (Guid)Json("state/a/identity.json")["clusterId"]!;
 
     public RevisionEnvelope Revision =>

@@ -209,7 +209,11 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
 
     public sealed class ThirdRelease() : SinceThird(Release.Third);
 
-    public sealed class FourthRelease() : SinceThird(Release.Fourth)
+    public sealed class FourthRelease() : SinceFourth(Release.Fourth);
+
+    public sealed class FifthRelease() : SinceFourth(Release.Fifth);
+
+    public abstract class SinceFourth(Release recorded) : SinceThird(recorded)
     {
         [RootFact]
         public void A_cluster_without_a_portal_keeps_its_attributes_its_history_and_its_join_secret()

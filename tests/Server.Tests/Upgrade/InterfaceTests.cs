@@ -101,6 +101,10 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     [Trait("Suite", "soak")]
     public sealed class ThirdRelease(ThirdBackup restored) : SinceSecond(restored);
 
+    [Trait("Suite", "extended")]
     [Collection(nameof(FourthBackup))]
     public sealed class FourthRelease(FourthBackup restored) : SinceSecond(restored);
+
+    [Collection(nameof(FifthBackup))]
+    public sealed class FifthRelease(FifthBackup restored) : SinceSecond(restored);
 }

@@ -132,6 +132,10 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
     [Trait("Suite", "soak")]
     public sealed class ThirdRelease(ThirdBackup restored) : MetricsTests(restored);
 
+    [Trait("Suite", "extended")]
     [Collection(nameof(FourthBackup))]
     public sealed class FourthRelease(FourthBackup restored) : MetricsTests(restored);
+
+    [Collection(nameof(FifthBackup))]
+    public sealed class FifthRelease(FifthBackup restored) : MetricsTests(restored);
 }

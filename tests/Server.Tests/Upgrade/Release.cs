@@ -14,6 +14,8 @@ public sealed record Release(string Commit, string Version)
 
     public static Release Fourth { get; } = new("0e4fe492", "0.4.0");
 
+    public static Release Fifth { get; } = new("690bac45", "0.5.0");
+
     public string PathOf(string name) => Path.Combine(Folder(), Commit, name);
 
     public string Text(string name) => File.ReadAllText(PathOf(name));

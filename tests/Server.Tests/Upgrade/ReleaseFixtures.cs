@@ -8,6 +8,8 @@ public sealed class ThirdBackup() : UpgradedPortal.FromBackup(Release.Third);
 
 public sealed class FourthBackup() : UpgradedPortal.FromBackup(Release.Fourth);
 
+public sealed class FifthBackup() : UpgradedPortal.FromBackup(Release.Fifth);
+
 public sealed class FirstDatabase() : UpgradedPortal.FromDatabase(Release.First);
 
 public sealed class SecondDatabase() : UpgradedPortal.FromDatabase(Release.Second);
@@ -15,6 +17,8 @@ public sealed class SecondDatabase() : UpgradedPortal.FromDatabase(Release.Secon
 public sealed class ThirdDatabase() : UpgradedPortal.FromDatabase(Release.Third);
 
 public sealed class FourthDatabase() : UpgradedPortal.FromDatabase(Release.Fourth);
+
+public sealed class FifthDatabase() : UpgradedPortal.FromDatabase(Release.Fifth);
 
 [CollectionDefinition(nameof(FirstBackup))]
 public sealed class FirstBackupCollection : ICollectionFixture<FirstBackup>;
@@ -27,3 +31,6 @@ public sealed class ThirdBackupCollection : ICollectionFixture<ThirdBackup>;
 
 [CollectionDefinition(nameof(FourthBackup))]
 public sealed class FourthBackupCollection : ICollectionFixture<FourthBackup>;
+
+[CollectionDefinition(nameof(FifthBackup))]
+public sealed class FifthBackupCollection : ICollectionFixture<FifthBackup>;

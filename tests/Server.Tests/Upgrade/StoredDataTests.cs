@@ -79,7 +79,7 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     {
         using var viewer = portal.With(portal.Release.Token("viewer"));
         var history = await viewer.GetFromJsonAsync<ClusterAvailability>("/api/v1/clusters/web/availability");
-        if (portal.Release == Release.Fourth)
+        if (portal.Release == Release.Fourth || portal.Release == Release.Fifth)
             Assert.NotEmpty(history!.Items);
         else
             Assert.Equal([new(0, 0, 0)], history!.Items.Select(item => item.Total).Distinct());
@@ -140,5 +140,8 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     [Trait("Suite", "soak")]
     public sealed class ThirdRelease(ThirdDatabase stored) : SinceSecond(stored), IClassFixture<ThirdDatabase>;
 
+    [Trait("Suite", "extended")]
     public sealed class FourthRelease(FourthDatabase stored) : SinceSecond(stored), IClassFixture<FourthDatabase>;
+
+    public sealed class FifthRelease(FifthDatabase stored) : SinceSecond(stored), IClassFixture<FifthDatabase>;
 }
