@@ -24,8 +24,9 @@ internal static class ActionCommands
     {
         { Fields: [{ Member: "node" } node] } => verb with { Fields = [node.Optional("The node. Default: this one.")] },
         { Kind: OperationKind.Move } => verb with { Description = "Move a group to a node, and pin it there." },
-        { Kind: OperationKind.Restart } => new(verb.Kind, "Restart the agent without downtime, using the new binary if it was upgraded.",
-            verb.Fields[0].Optional("Stop and start this group instead.")),
+        { Kind: OperationKind.Restart } => new(verb.Kind,
+            "Without a group, restart the agent without downtime, also to use a new binary. With one, stop and start that group.",
+            verb.Fields[0].Optional("The group to restart, which interrupts its service.")),
         _ => verb,
     };
 
