@@ -1,5 +1,6 @@
 # Experimental: no tested guide sets this example up. See docs/limits.md.
-# LVS NAT: clients are in 192.0.2.0/24, the web servers in 198.51.100.0/24. The directors are in both.
+# LVS NAT: the VIP is in 192.0.2.0/24, the web servers are in 198.51.100.0/24, and the directors are in both.
+# web1 has the third vote. web2 runs no agent.
 name: lvs-nat
 paths:
   - { name: inside, kind: unicast }
@@ -13,18 +14,14 @@ nodes:
     roles: [director]
     addresses: [{ path: inside, address: 198.51.100.12 }, { path: backup, address: 203.0.113.12 }]
   - name: web1
-    votes: 2                   # four equal votes could split evenly
     roles: [real-server]
     addresses: [{ path: inside, address: 198.51.100.21 }, { path: backup, address: 203.0.113.21 }]
-  - name: web2
-    roles: [real-server]
-    addresses: [{ path: inside, address: 198.51.100.22 }, { path: backup, address: 203.0.113.22 }]
 groups:
   - name: web
     resources:
       - { kind: ip, name: vip, address: 192.0.2.100, prefixLength: 24 }
-      - { kind: ip, name: gateway, address: 198.51.100.1, prefixLength: 24 }   # the web servers' default route
-      - { kind: director, name: ipvs, syncDaemon: { interface: eth1 } }
+      - { kind: ip, name: gateway, address: 198.51.100.100, prefixLength: 24 }   # the web servers' default route
+      - { kind: director, name: ipvs, conntrack: true, syncDaemon: { interface: eth1 } }
 virtualServices:
   - name: http
     group: web

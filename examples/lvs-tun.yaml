@@ -1,5 +1,6 @@
 # Experimental: no tested guide sets this example up. See docs/limits.md.
 # LVS tunnelling: the web servers are behind a router, in 203.0.113.0/24. Heartbeats cross that router too.
+# web1 has the third vote. web2 runs no agent.
 name: lvs-tun
 paths:
   - { name: routed, kind: unicast }
@@ -14,9 +15,6 @@ nodes:
   - name: web1
     roles: [real-server]
     addresses: [{ path: routed, address: 203.0.113.21 }]
-  - name: web2
-    roles: [real-server]
-    addresses: [{ path: routed, address: 203.0.113.22 }]
 groups:
   - name: web
     resources:

@@ -18,6 +18,8 @@ public static class ManualMoves
             "remove" => "uninstall",
             "by-symptom" => "other-symptoms",
             "a-vip-for-haproxy" => "an-haproxy-pair-without-a-portal",
+            "nat" => "lvs-with-nat",
+            "tunnelling-tun" => "lvs-with-tunnels",
             "test-a-failover" => "rehearse-a-failover",
             "4-test-a-failover" => "4-rehearse-a-failover",
             _ => anchor,
