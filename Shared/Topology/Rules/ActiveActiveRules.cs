@@ -16,7 +16,9 @@ internal static class ActiveActiveRules
                 $"An active-active group runs without quorum, so it holds only VIPs and directors. Move {other.Name} to another group.");
         }
 
-        var directed = IpvsCompiler.ServicesOf(topology, group).Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
+        // A VIP does not imply this group: a director older than 0.6.0 would announce the VIP without the service, and refuse its clients.
+        var directed = IpvsCompiler.ServicesOf(topology, group).Where(service => service.Group is not null).Select(service => service.Name)
+            .Concat(group.Resources.OfType<DirectorResource>().SelectMany(one => one.VirtualServices)).ToHashSet(StringComparer.Ordinal);
         var vips = BgpRouting.VipsOf(group).Select(vip => AddressForm.Parse(vip.Address)).OfType<IPAddress>().ToHashSet();
         var directors = ActiveActive.Directors(topology, group).ToHashSet(StringComparer.Ordinal);
         var own = topology.Nodes.Where(node => directors.Contains(node.Name)).SelectMany(node => node.Addresses)
