@@ -53,6 +53,8 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
     public IpvsServiceEntry Shape(
         DeclaredService declared, IpvsServiceEntry? before, IReadOnlySet<IPAddress>? standbyAddresses, Instant now, List<Drained> drained)
     {
+        if (standbyAddresses is not null)
+            declared = WithoutOwnDrain(declared, standbyAddresses);
         var entry = Admitted(declared, before, now);
         var takesOver = standbyAddresses is null && _standingBy.Remove(declared.Service.Name);
         entry = entry with { Destinations = [.. entry.Destinations, .. Undecided(declared, entry, before)] };
@@ -73,6 +75,16 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
         entry = transitions.Shape(declared, entry, before, key => Connections(declared, key), now, drained,
             key => !declared.Service.Quiescent && HasFailed(declared, key), takesOver);
         return WithHashFallback(_flows.Evict(declared, entry, before, key => HasFailed(declared, key), now));
+    }
+
+    /// <summary>
+    /// Only the owner drains a server. A standby that got the revision first would refuse the clients that the owner still sends to it.
+    /// </summary>
+    private static DeclaredService WithoutOwnDrain(DeclaredService declared, IReadOnlySet<IPAddress> own)
+    {
+        var servers = declared.Service.RealServers
+            .Zip(declared.Servers, (server, key) => own.Contains(key.Address) ? server with { Drain = false } : server);
+        return declared with { Service = declared.Service with { RealServers = [.. servers] } };
     }
 
     /// <summary>The service with the servers that pass both their check and the self-test.</summary>

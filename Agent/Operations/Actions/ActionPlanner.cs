@@ -240,9 +240,12 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         ? NoNode("/node", node) ?? From(service, status.Nodes.Where(n => n.Name == node), $"The agent of {node} is not connected.")
         : From(service, status.Nodes.Where(n => n.Report?.Checks.Count > 0), $"No director of {service.Name} is connected.");
 
-    private Answer<ActionPlan> SelfTest(VirtualService service) =>
-        From(service, status.Nodes.Where(n => service.Group is { } group && _view.ReportOf(n.Name)?.Runs(group) == true),
-            $"No director of {service.Name} is connected.");
+    private Answer<ActionPlan> SelfTest(VirtualService service)
+    {
+        var group = service.Group ?? IpvsCompiler.Holders(status.Topology).GetValueOrDefault(service.Name)?.Name;
+        var owners = status.Nodes.Where(node => group is not null && _view.ReportOf(node.Name)?.Runs(group) == true);
+        return From(service, owners, $"No director of {service.Name} is connected.");
+    }
 
     private Answer<ActionPlan> From(VirtualService service, IEnumerable<NodeStatus> nodes, Sentence otherwise)
     {

@@ -36,6 +36,13 @@ public sealed class DirectorTests : IDisposable
         await LiveAsync(running: false, servers: 1);
     }
 
+    [Fact]
+    public async Task A_drained_standby_still_accepts_what_the_owner_forwards_to_it()
+    {
+        await LiveAsync(running: false, servers: 1, isDrained: true);
+        Assert.Equal(1u, Assert.Single(_ipvs.Read().Table.Services[0].Destinations).Weight);
+    }
+
     public void Dispose()
     {
         _kernel.Dispose();
@@ -43,7 +50,7 @@ public sealed class DirectorTests : IDisposable
     }
 
     /// <summary>One life of the agent, until it reports so many servers.</summary>
-    private async Task LiveAsync(bool running, int servers)
+    private async Task LiveAsync(bool running, int servers, bool isDrained = false)
     {
         using var events = new EventLog(() => EventSpool.Open(_folder["events"]), new HybridClock(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
         await using var director = new Director("d1", _kernel, new MemoryIpvs(), new TableMemory(_folder["rules"]), new DirectorMemory(_folder["notes"]), events, () => { }, NullLoggerFactory.Instance);
@@ -56,7 +63,7 @@ public sealed class DirectorTests : IDisposable
             Groups = [new Group { Name = "g", Resources = [new DirectorResource { Name = "d" }] }],
             VirtualServices =
             [
-                new VirtualService { Name = "web", Group = "g", Address = "192.0.2.1", Port = 80, Check = new HealthCheck { Type = CheckType.On }, RealServers = [new RealServer { Address = "192.0.2.11" }, new RealServer { Address = "192.0.2.12" }] },
+                new VirtualService { Name = "web", Group = "g", Address = "192.0.2.1", Port = 80, Check = new HealthCheck { Type = CheckType.On }, RealServers = [new RealServer { Address = "192.0.2.11", Drain = isDrained }, new RealServer { Address = "192.0.2.12" }] },
             ],
         });
         Assert.True(SpinWait.SpinUntil(() => director.Report.Services is [{ Destinations.Count: var count }] && count == servers, Longest));
