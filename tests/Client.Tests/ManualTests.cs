@@ -44,8 +44,8 @@ public sealed class ManualTests
     {
         var blocks = new HtmlParser().ParseDocument(ManualArticle.Find("guides/pair")!.Html).QuerySelectorAll("pre");
 
-        Assert.Equal(["lb1,lb2#", "lb1,lb2#", "lb1,lb2#"], blocks[0].QuerySelectorAll(".prompt").Select(prompt => prompt.TextContent));
-        Assert.Contains("lb1,lb2# cat >> /etc/haproxy/haproxy.cfg <<EOF\nfrontend web", blocks[0].TextContent, StringComparison.Ordinal);
+        Assert.Equal(["lb1,lb2#", "lb1,lb2#"], blocks[1].QuerySelectorAll(".prompt").Select(prompt => prompt.TextContent));
+        Assert.Contains("lb1,lb2# cat >> /etc/haproxy/haproxy.cfg <<EOF\nfrontend web", blocks[1].TextContent, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -22,7 +22,8 @@ public sealed class ImportedCheckTests
         Assert.False(ClientCheck.IsIn(report.Topology!));
         var tested = DefaultClientChecks.Add(report.Topology!);
         Assert.Equal(port, tested.Groups[0].ClientCheck?.Port);
-        Assert.Equal([80], tested.VirtualServices.Where(s => s.ClientCheck is not null).Select(s => s.Port));
+        Assert.All(tested.VirtualServices, service => Assert.Null(service.ClientCheck));
+        Assert.Equal([80], ProbeTargets.Of(1, report.Topology!, url: null).Topology.VirtualServices.Select(s => s.Port));
     }
 
     [Theory]

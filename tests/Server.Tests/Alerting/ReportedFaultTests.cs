@@ -72,7 +72,7 @@ public sealed class ReportedFaultTests
         {
             Observations = [new("vip", ClientTest.Echo, ObservationState.Answered) { Addresses = [Vip], Lossy = true }],
         }),
-        ["TrafficReport.Stalls"] = ("partly-served", r => r with { Traffic = [new("vip", Vip, 80) { Stalls = true }] }),
+        ["TrafficReport.Stalls"] = ("not-served", r => r with { Traffic = [new("vip", Vip, 80) { Stalls = true }] }),
         ["TrafficReport.LostRoute"] = ("not-served", r => r with { Traffic = [new("vip", Vip, 80) { LostRoute = "0.0.0.0/0" }] }),
         ["VipObservation.LinkSilent"] = ("link-silent", r => r with
         {
