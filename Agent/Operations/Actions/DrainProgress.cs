@@ -47,12 +47,18 @@ internal static class DrainProgress
     private static DestinationReport? EntryIn(ServiceView? service, ServiceServer one) =>
         service?.Row?.Destinations.FirstOrDefault(destination => destination.Remote == one.Endpoint);
 
-    /// <summary>A dead director has no connections. One that has only lost the portal may still have those of its last report.</summary>
+    /// <summary>
+    /// A dead director has no connections. One that has only lost the portal may still have those of its last report. A standby's are
+    /// copies, which outlast the originals if a sync message is lost, so they count only while no director runs the group.
+    /// </summary>
     private static long Connections(ClusterStatus now, string service, string server)
     {
         var view = ClusterView.Of(now);
-        return now.Nodes.Where(n => view.IsReporting(n.Name) || !view.HasQuorum || view.Members.Contains(n.Name))
-            .SelectMany(n => n.Report?.Table.Services ?? []).Where(s => s.Name == service)
-            .SelectMany(s => s.Destinations).Where(d => d.Remote == server).Sum(d => (long)d.ActiveConnections);
+        var alive = now.Nodes.Where(node => view.IsReporting(node.Name) || !view.HasQuorum || view.Members.Contains(node.Name))
+            .Select(node => node.Report).OfType<NodeReport>().ToList();
+        var group = IpvsCompiler.Holders(now.Topology).GetValueOrDefault(service)?.Name;
+        var owners = alive.FindAll(report => group is not null && report.Runs(group));
+        return (owners.Count > 0 ? owners : alive).SelectMany(report => report.Table.Services).Where(row => row.Name == service)
+            .SelectMany(row => row.Destinations).Where(d => d.Remote == server).Sum(d => (long)d.ActiveConnections);
     }
 }

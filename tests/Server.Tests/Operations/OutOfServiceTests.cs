@@ -135,6 +135,14 @@ public sealed class OutOfServiceTests
     }
 
     [Fact]
+    public void A_drain_does_not_wait_for_a_connection_that_only_the_standby_remembers()
+    {
+        var stale = Status(Drained, weight: 0, open: 1).Nodes.Single(node => node.Name == "lb1").Report!.Table;
+        var status = Status(Drained, weight: 0).With("lb2", report => report with { Table = stale });
+        Assert.Null(DrainProgress.OpenConnections(status, "http", Own));
+    }
+
+    [Fact]
     public void A_standby_names_the_traffic_that_it_leaves()
     {
         var note = Plan(OperationKind.Standby, "web1", Status(Topology)).Note;
