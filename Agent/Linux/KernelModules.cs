@@ -8,7 +8,7 @@ internal static class KernelModules
 {
     private static readonly TimeSpan LoadTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>The caller checks for the feature afterwards, because a container may have it without being able to load anything.</summary>
+    /// <summary>The caller checks for the feature afterwards: a container may have it without being able to load anything.</summary>
     public static void TryLoad(string module)
     {
         try

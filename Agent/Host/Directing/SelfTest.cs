@@ -47,7 +47,11 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     public CommandResult Run()
     {
         if (Holder(kernel, declared) is not { } holder)
-            return CommandResult.Refused($"{declared.Vip?.ToString() ?? Service.Name} is not on this node. Run the test on the node that runs the group {declared.Group.Name}.");
+        {
+            return CommandResult.Refused($"{declared.Vip?.ToString() ?? Service.Name} is not on this node. "
+                + $"Run the test on the node that runs the group {declared.Group.Name}.");
+        }
+
         try
         {
             AskServers(holder);

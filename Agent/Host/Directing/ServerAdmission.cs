@@ -114,17 +114,17 @@ internal sealed class ServerAdmission(IAdmissionHost host)
     /// <summary>Starts the tests that are due, first for the servers that get no clients.</summary>
     public void Advance(Instant now)
     {
-        foreach (var candidate in _due.Where(one => one.DueAt <= now).OrderBy(one => one.GetsClients).ToList())
+        var ready = _due.Where(one => !one.IsRunning && one.DueAt <= now);
+        foreach (var withheld in ready.Where(one => !one.GetsClients).ToList())
         {
-            if (candidate.IsRunning)
-                continue;
-            if (candidate.Standing == Standing.Waiting && now >= candidate.OfferedAt + LongestQueueing)
-                Admit(candidate, Standing.Untested);
-            if (!host.CanTest(candidate.Declared, candidate.Server))
-                Skip(candidate);
-            else if (_running < MostRunning)
-                Start(candidate, now);
+            if (withheld.Standing == Standing.Waiting && now >= withheld.OfferedAt + LongestQueueing)
+                Admit(withheld, Standing.Untested);
+            if (_running < MostRunning)
+                StartOrSkip(withheld, now);
         }
+
+        while (_running < MostRunning && ready.FirstOrDefault() is { } next)
+            StartOrSkip(next, now);
     }
 
     private static Standing FirstStanding(bool isFirstReview, bool wasInTable, bool hasClients)
@@ -173,8 +173,14 @@ internal sealed class ServerAdmission(IAdmissionHost host)
         _due.Add(candidate);
     }
 
-    private void Skip(Candidate candidate)
+    private void StartOrSkip(Candidate candidate, Instant now)
     {
+        if (host.CanTest(candidate.Declared, candidate.Server))
+        {
+            Start(candidate, now);
+            return;
+        }
+
         _due.Remove(candidate);
         if (!candidate.GetsClients)
             Admit(candidate, Standing.Untested);
@@ -182,9 +188,10 @@ internal sealed class ServerAdmission(IAdmissionHost host)
 
     private void Start(Candidate candidate, Instant now)
     {
-        var others = _services[candidate.Declared.Service.Name].Values
-            .Where(other => other != candidate && other.Server.Forwarding == candidate.Server.Forwarding)
-            .OrderBy(other => other.Standing).Where(other => host.CanTest(other.Declared, other.Server)).Take(MostCompared);
+        var alike = _services[candidate.Declared.Service.Name].Values
+            .Where(other => other != candidate && other.Server.Forwarding == candidate.Server.Forwarding);
+        var trustedFirst = alike.Where(other => other.Standing == Standing.Trusted).Union(alike);
+        var others = trustedFirst.Where(other => host.CanTest(other.Declared, other.Server)).Take(MostCompared);
         candidate.IsRunning = true;
         candidate.TestedAt = now;
         _running++;

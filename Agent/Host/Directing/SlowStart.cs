@@ -9,7 +9,7 @@ internal static class SlowStart
     private const uint Steps = 10;
 
     /// <summary>These spread connections without regard to the client, so wrr can stand in for them.</summary>
-    private static readonly string[] Replaceable = ["rr", "wrr", "lc", "wlc", "sed", "nq", "twos"];
+    private static readonly string[] Replaceable = ["rr", "wrr", "lc", "wlc", "sed", "nq"];
 
     /// <param name="progress">For each returning server, the part of its slow start that has passed, from 0 to 1.</param>
     public static IpvsServiceEntry Apply(IpvsServiceEntry entry, IReadOnlyDictionary<IpvsDestinationKey, double> progress)
