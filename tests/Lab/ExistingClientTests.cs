@@ -151,5 +151,5 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
 
     private void Follow(VirtualService service) => _cluster["d1"].Director.Follow(Cluster.Topology(service));
 
-    private IpvsServiceEntry Table() => _cluster.Network["d1"].Kernel.Ipvs.Read().Table.Services.Single();
+    private IpvsServiceEntry Table() => _cluster.Network["d1"].Services().Single();
 }

@@ -128,7 +128,7 @@ public sealed class FailoverTests(ITestOutputHelper output) : IAsyncLifetime
 
     private void AssertAllServe() => Wait.Until(() => _cluster.Client.Ask(Cluster.Vip, 80, 6).Order(StringComparer.Ordinal).SequenceEqual(["d1", "d1", "d2", "d2", "r1", "r1"]), "all three serve alike");
 
-    private IEnumerable<string> Servers(string node) => _cluster.Network[node].Kernel.Ipvs.Read().Table.Services.SelectMany(s => s.Destinations).Select(d => IpvsCompiler.Endpoint(d.Key));
+    private IEnumerable<string> Servers(string node) => _cluster.Network[node].Services().SelectMany(s => s.Destinations).Select(d => IpvsCompiler.Endpoint(d.Key));
 
     private void Serve(params string[] nodes)
     {

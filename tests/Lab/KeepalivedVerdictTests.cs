@@ -47,6 +47,6 @@ public sealed class KeepalivedVerdictTests
 
     private static string Script(int code, string line) => $"MISC_CHECK {{\nmisc_path \"/bin/sh -c 'exit {code}'\"\n{line}\n}}";
 
-    private static string Table(LabHost host) => string.Join(' ', host.Kernel.Ipvs.Read().Table.Services.SelectMany(s => s.Destinations)
+    private static string Table(LabHost host) => string.Join(' ', host.Services().SelectMany(s => s.Destinations)
         .Select(d => (Number: d.Key.Address.GetAddressBytes()[3], d.Weight)).Order().Select(d => $"{d.Number}={d.Weight}"));
 }

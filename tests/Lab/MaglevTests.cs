@@ -108,7 +108,7 @@ public sealed class MaglevTests : IAsyncLifetime
     }
 
     private IEnumerable<IpvsDestination> Serving(string node) =>
-        _cluster.Network[node].Kernel.Ipvs.Read().Table.Services[0].Destinations.Where(server => server.Weight > 0);
+        _cluster.Network[node].Services()[0].Destinations.Where(server => server.Weight > 0);
 
     private void Route(string director) => _cluster.Client.Run("ip", "route", "replace", Cluster.Vip, "via", $"10.77.0.{director[1]}");
 

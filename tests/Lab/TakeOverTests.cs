@@ -61,7 +61,7 @@ public sealed class TakeOverTests : IDisposable
         using var keepalived = new Keepalived(director, $"virtual_server {Vip} 80 {{\nlb_algo rr\nlb_kind NAT\nprotocol TCP\nalpha\n"
             + "delay_loop 1\n" + string.Concat(Ports.Select(p => $"real_server 10.77.1.2 {p} {{\nTCP_CHECK {{\n}}\n}}\n")) + "}\n");
         Wait.Until(() => director.Run("ipvsadm", "-Sn").Contains("10.77.1.2:80", StringComparison.Ordinal), "keepalived's table");
-        var table = director.Run("ipvsadm", "-Sn");
+        var table = director.SavedServices();
         using var connection = _network["client"].Connect(Vip, 80)!;
 
         StartAgent(director);
@@ -77,7 +77,7 @@ public sealed class TakeOverTests : IDisposable
         Assert.Contains("d1: The IPVS service 9 is not in the topology. It stays, without health checks.", findings);
         Assert.Contains($"d1: IPVS {Vip}:80, server 10.77.1.2:81: is missing", findings);
         Assert.True(connection.Goes("on"));
-        Assert.Equal(table, director.Run("ipvsadm", "-Sn"));
+        Assert.Equal(table, director.SavedServices());
     }
 
     public void Dispose()

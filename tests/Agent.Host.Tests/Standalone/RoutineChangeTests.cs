@@ -171,7 +171,7 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.Contains("is valid", Pair.Command(1, $"validate -f {Pair.PathOf("edit.yaml")}"));
         Pair.Command(1, $"validate -f {Pair.PathOf("secret")}", exitCode: 4);
         Assert.Matches("(?s)b: 10.88.0.3:80 is up.*b: 10.88.0.99:80 is down", Pair.Command(1, "run-check web --node b"));
-        Assert.Contains("No node runs the director of web", Pair.Command(1, "connections web", exitCode: 7));
+        Assert.Contains("No node runs the director of web", Pair.Command(1, "connections web", exitCode: 1));
         Assert.Contains("must be an IP address", Pair.Command(1, "connections web --client me", exitCode: 4));
     }
 

@@ -24,6 +24,9 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
 
     private Release Recorded => release;
 
+    /// <value>The beginnings of fields that the recording has only because of the faults that it had at that moment.</value>
+    protected virtual string[] Situational => [];
+
     public Task InitializeAsync()
     {
         release.CopyState("a", _folder["a"]);
@@ -94,14 +97,15 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
     };
 
     private IEnumerable<string> Missing(string node) =>
-        Fields(release.Json($"status-{node}.json")).Except(Incidental).Except(Fields(Status(node)));
+        Fields(release.Json($"status-{node}.json")).Except(Incidental).Except(Fields(Status(node)))
+            .Where(field => !Situational.Any(beginning => field.StartsWith(beginning, StringComparison.Ordinal)));
 
     /// <summary>What <c>status --json</c> prints; null while the agent starts.</summary>
     private JsonNode? Status(string node)
     {
         try
         {
-            return JsonNode.Parse(ControlClient.Ask(_folder[node], new ControlRequest("report")).Text!);
+            return JsonNode.Parse(ControlClient.Ask(_folder[node], new ControlRequest("report") { AskPeers = true }).Text!);
         }
         catch (AgentException)
         {
@@ -211,7 +215,16 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
 
     public sealed class FourthRelease() : SinceFourth(Release.Fourth);
 
-    public sealed class FifthRelease() : SinceFourth(Release.Fifth);
+    public sealed class FifthRelease() : SinceFourth(Release.Fifth)
+    {
+        /// <value>Its ping and its test of the virtual service were failing. The nodes no longer run that test by default.</value>
+        protected override string[] Situational =>
+        [
+            "/observations/service", "/observations/port", "/observations/failure", "/observations/owner", "/observations/detail",
+            "/observations/keyedDetail", "/verdict/data/", "/problems/data/", "/problems/keyedData", "/problems/keyedMessage/",
+            "/problems/remedy/action", "/problems/remedy/keyedMessage/",
+        ];
+    }
 
     public abstract class SinceFourth(Release recorded) : SinceThird(recorded)
     {

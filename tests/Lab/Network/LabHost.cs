@@ -3,6 +3,8 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Ipvs;
+using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Lab.Tests.Network;
 
@@ -30,6 +32,13 @@ internal sealed class LabHost : IDisposable
     public PhysicalAddress Hardware { get; }
 
     public LinuxKernel Kernel { get; }
+
+    /// <summary>The kernel's IPVS services, without those that exist for the moment of a self-test.</summary>
+    public IReadOnlyList<IpvsServiceEntry> Services() =>
+        [.. Kernel.Ipvs.Read().Table.Services.Where(s => !IpvsProbe.IsOwn(s.Service.Key))];
+
+    /// <summary>The same as <c>ipvsadm -Sn</c> prints them.</summary>
+    public string SavedServices() => string.Join('\n', Run("ipvsadm", "-Sn").Split('\n').Where(line => !IsOfSelfTest(line)));
 
     public T Do<T>(Func<T> action) => _thread.Run(action);
 
@@ -109,4 +118,7 @@ internal sealed class LabHost : IDisposable
         Kernel.Dispose();
         _thread.Dispose();
     }
+
+    private static bool IsOfSelfTest(string rule) => rule.Split(' ') is [_, "-f", var mark, ..]
+        && IpvsProbe.IsOwn(new(IpvsProtocol.Tcp, null, 0, uint.Parse(mark, provider: null), Ipv6: false));
 }

@@ -63,7 +63,7 @@ internal sealed class PairNetwork : IDisposable
     }
 
     /// <summary>Whether the kernel of a director has this server in its table.</summary>
-    public bool Lists(string director, string server) => Hosts[director].Kernel.Ipvs.Read().Table.Services
+    public bool Lists(string director, string server) => Hosts[director].Services()
         .Any(s => s.Destinations.Any(d => d.Key.Address.ToString() == Address(server) && d.Weight > 0));
 
     public void Reboot(string server)
