@@ -34,10 +34,10 @@ public sealed class TableTests : IAsyncLifetime
 
         // An agent that was away sees the same, and changes nothing.
         await _cluster.StopAsync("d1");
-        var before = Host.Run("ipvsadm", "-Sn");
+        var before = Host.SavedServices();
         _cluster.Begin(With(TableDrift.Ignore), "d1");
         Wait.Until(() => _cluster["d1"].Director.Report.Drift.Count == 1, "the drift is known after a restart");
-        Assert.Equal(before, Host.Run("ipvsadm", "-Sn"));
+        Assert.Equal(before, Host.SavedServices());
 
         _cluster["d1"].Director.Follow(With(TableDrift.Adopt));
         Wait.Until(() => _cluster["d1"].Director.Report is { Drift.Count: 0, Services.Count: 2 }, "adopted drift is none");
