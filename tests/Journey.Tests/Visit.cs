@@ -65,7 +65,9 @@ internal sealed class Visit
 
     private async Task CallInSwaggerAsync(Uri swagger)
     {
-        var tab = await Page.RunAndWaitForPopupAsync(() => Page.EvaluateAsync("url => { window.open(url); }", swagger.ToString()));
+        // With an opener, both tabs share one thread, and a busy Swagger UI keeps the dashboard from answering its portal.
+        const string open = "url => { window.open(url, '_blank', 'noopener'); }";
+        var tab = await Page.Context.RunAndWaitForPageAsync(() => Page.EvaluateAsync(open, swagger.ToString()));
         tab.SetDefaultTimeout(60_000); // as for the first page: other tests share the processors
         var call = tab.Locator(".opblock-get:has([data-path='/api/v1/clusters'])");
         await call.Locator(".opblock-summary-control").ClickAsync();

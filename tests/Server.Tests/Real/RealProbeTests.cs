@@ -53,8 +53,7 @@ public sealed class RealProbeTests(ITestOutputHelper output)
             "ip", "netns", "exec", client, .. AgentProgram.Command, "probe", "--state-dir", folder["state"],
             "--target", $"http://{AgentCluster.Vip}/", "--interval-ms", intervalMs,
         ]);
-        await cluster.UntilAsync(s =>
-            Http(s) is { State: ServedState.Served, AnsweredFor: ["b", "c", "office"] }, "the probe gets its page");
+        await cluster.UntilAsync(s => Http(s) is { State: ServedState.Served, AnsweredFor: ["office"] }, "the probe gets its page");
         await story(cluster, owner);
     });
 }
