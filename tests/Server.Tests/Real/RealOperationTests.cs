@@ -40,6 +40,7 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
 
         await cluster.EndPortalAsync("TERM");
         await cluster.StartPortalAsync();
+        await cluster.UntilAsync(s => s.Nodes.All(node => node is { Connected: true, Report: not null }), "the agents are back");
         await cluster.UntilAsync(s => RealCluster.Runs(s, "b") && s.Alerts.Silences is [{ Node: "a" }], "a is still silenced");
         await cluster.DoAsync(OperationKind.InService, new { node = "a" });
         var after = await cluster.UntilAsync(s => s.Alerts.Silences.Count == 0, "the silence has ended");
