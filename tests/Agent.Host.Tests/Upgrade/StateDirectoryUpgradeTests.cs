@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Platform.Errors;
@@ -11,6 +12,7 @@ using ClusterPortal.Agent.Host.Tests.Portal;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Monitoring;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
@@ -81,8 +83,22 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
     [Theory]
     [InlineData("status-a.json")]
     [InlineData("status-b.json")]
-    public void A_status_of_the_release_is_read_whole(string file) => AssertWhole(file,
-        JsonSerializer.Serialize(release.Json(file).Deserialize(ContractJson.Default.NodeReport), ContractJson.Default.NodeReport));
+    public void A_status_of_the_release_is_read_whole(string file)
+    {
+        var recorded = release.Json(file);
+        var today = JsonSerializer.SerializeToNode(recorded.Deserialize(ContractJson.Default.NodeReport), ContractJson.Default.NodeReport)!;
+
+        // Since 0.5.0, the status adds the cluster's verdict and problems to the node's report.
+        Carry("verdict", ContractJson.Default.Verdict);
+        Carry("problems", ContractJson.Default.IReadOnlyListClusterProblem);
+        AssertWhole(file, today.ToJsonString());
+
+        void Carry<T>(string member, JsonTypeInfo<T> type)
+        {
+            if (recorded[member] is { } value)
+                today[member] = JsonSerializer.SerializeToNode(value.Deserialize(type)!, type);
+        }
+    }
 
     private void AssertWhole(string file, string today) =>
         Release.AssertNoneGone(Release.Values(release.Json(file)), Release.Values(JsonNode.Parse(today)));
@@ -156,7 +172,8 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
         {
             var report = Recorded.Json("status-a.json").Deserialize(ContractJson.Default.NodeReport)!;
             var topology = Shared.Topology.CanonicalJson.Parse(Recorded.Revision.Document).Topology;
-            return new AgentMetrics(new ReportedNode("lab", "a", report), topology, PortalConnected: false, PendingEvents: 1).Lines();
+            var metrics = new AgentMetrics(new ReportedNode("lab", "a", report), topology, PortalConnected: false, PendingEvents: 1);
+            return (metrics with { View = ClusterView.Of(MemberStatus.Of(topology!, [report])) }).Lines();
         }
     }
 
