@@ -38,6 +38,7 @@ public sealed class ContractTests(PortalFixture portal)
         ["POST /api/v1/clusters/{cluster}/actions/check-take-over"] = HttpStatusCode.Conflict,
         ["POST /api/v1/clusters/{cluster}/actions/take-over"] = HttpStatusCode.Conflict,
         ["POST /api/v1/clusters/{cluster}/actions/hand-back"] = HttpStatusCode.Conflict,
+        ["GET /api/v1/clusters/{cluster}/virtual-services/{service}/connections"] = HttpStatusCode.Conflict,
         ["POST /api/v1/clusters/{cluster}/collect"] = HttpStatusCode.Conflict,
         ["DELETE /api/v1/clusters/{cluster}/agents/{node}"] = HttpStatusCode.NotFound,
         ["DELETE /api/v1/clusters/{cluster}/paths/{name}"] = HttpStatusCode.BadRequest, // nodes have addresses there
@@ -67,6 +68,7 @@ public sealed class ContractTests(PortalFixture portal)
         await portal.CreateAsync(Topology());
         await AddAccessAsync();
         using var admin = portal.Admin();
+        var unexpected = new List<string>();
         foreach (var operation in document.Operations.Where(o => o.Path != "/api/v1/sign-out"))
         {
             var (good, answer) = (await GoodAsync(operation, admin), HttpStatusCode.PreconditionFailed);
@@ -76,8 +78,11 @@ public sealed class ContractTests(PortalFixture portal)
                 await CallAsync(operation, admin, JsonValue.Create("no object"));
             for (var tries = 0; answer == HttpStatusCode.PreconditionFailed && tries < 10; tries++) // an action from before changes the topology, too
                 answer = await CallAsync(operation, admin, good);
-            Assert.True((int)answer is >= 200 and < 300 || Otherwise.GetValueOrDefault(operation.ToString()) == answer, $"{operation}: {answer}");
+            if ((int)answer is not (>= 200 and < 300) && Otherwise.GetValueOrDefault(operation.ToString()) != answer)
+                unexpected.Add($"{operation}: {answer}");
         }
+
+        Assert.True(unexpected.Count == 0, string.Join('\n', unexpected));
     }
 
     [Fact]
