@@ -1,4 +1,3 @@
-# Experimental: no tested guide sets this example up. See docs/limits.md.
 # LVS direct routing: two directors and two web servers in one network. All four vote.
 name: lvs-dr
 paths:

@@ -1,4 +1,3 @@
-# Experimental: no tested guide sets this example up. See docs/limits.md.
 # LVS NAT: the VIP is in 192.0.2.0/24, the web servers are in 198.51.100.0/24, and the directors are in both.
 # web1 has the third vote. web2 runs no agent.
 name: lvs-nat

@@ -1,4 +1,3 @@
-# Experimental: no tested guide sets this example up. See docs/limits.md.
 # LVS tunnelling: the web servers are behind a router, in 203.0.113.0/24. Heartbeats cross that router too.
 # web1 has the third vote. web2 runs no agent.
 name: lvs-tun
