@@ -37,7 +37,7 @@ public sealed class BrowserSession : IAsyncDisposable
     {
         var playwright = await Playwright.CreateAsync();
         var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = "/usr/bin/chromium", Args = Arguments });
-        var page = await browser.NewPageAsync(new()
+        var context = await browser.NewContextAsync(new()
         {
             ViewportSize = new() { Width = view.Width, Height = 900 },
             Locale = view.Culture,
@@ -45,9 +45,9 @@ public sealed class BrowserSession : IAsyncDisposable
             ReducedMotion = ReducedMotion.Reduce,
             IgnoreHTTPSErrors = true, // the tests' private CA is not in Chromium's store
         });
-        page.SetDefaultTimeout(60_000);
+        context.SetDefaultTimeout(60_000);
         Assertions.SetDefaultExpectTimeout(60_000);
-        return new BrowserSession(playwright, browser, page, portal, pictures);
+        return new BrowserSession(playwright, browser, await context.NewPageAsync(), portal, pictures);
     }
 
     /// <summary>Waits for the circuit: a click on the prerendered page is lost.</summary>

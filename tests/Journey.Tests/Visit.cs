@@ -41,6 +41,10 @@ internal sealed class Visit
             await visit.CallInSwaggerAsync(new Uri(new Uri(link), "/swagger"));
             visit.AssertNoFault();
         }
+        catch (TimeoutException e) when (!visit._faults.IsEmpty)
+        {
+            throw new TimeoutException($"The browser reports:\n{string.Join('\n', visit._faults)}", e);
+        }
         finally
         {
             await visit.PictureAsync("last");
@@ -65,10 +69,8 @@ internal sealed class Visit
 
     private async Task CallInSwaggerAsync(Uri swagger)
     {
-        // With an opener, both tabs share one thread, and a busy Swagger UI keeps the dashboard from answering its portal.
-        const string open = "url => { window.open(url, '_blank', 'noopener'); }";
-        var tab = await Page.Context.RunAndWaitForPageAsync(() => Page.EvaluateAsync(open, swagger.ToString()));
-        tab.SetDefaultTimeout(60_000); // as for the first page: other tests share the processors
+        var tab = await Page.Context.NewPageAsync();
+        await tab.GotoAsync(swagger.ToString());
         var call = tab.Locator(".opblock-get:has([data-path='/api/v1/clusters'])");
         await call.Locator(".opblock-summary-control").ClickAsync();
         await call.GetByRole(AriaRole.Button, new() { Name = "Try it out" }).ClickAsync();

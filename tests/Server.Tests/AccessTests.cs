@@ -105,7 +105,8 @@ public sealed partial class AccessTests(PortalFixture portal)
         using var anyone = portal.Anonymous();
         foreach (var path in (string[])["/healthz", "/readyz", "/sign-in"])
             Assert.Equal(HttpStatusCode.OK, (await anyone.GetAsync(path)).StatusCode);
-        foreach (var path in (string[])["/metrics", "/swagger/index.html", "/swagger/v1/swagger.json", "/", "/clusters/x", "/api/v1/clusters", "/nowhere", "/hubs/agent", "/_blazor/negotiate"])
+        foreach (var path in (string[])["/metrics", "/swagger/index.html", "/swagger/v1/swagger.json", "/swagger/v1/ui.json",
+            "/", "/clusters/x", "/api/v1/clusters", "/nowhere", "/hubs/agent", "/_blazor/negotiate"])
             Assert.Contains((await anyone.GetAsync(path)).StatusCode, (HttpStatusCode[])[HttpStatusCode.Unauthorized, HttpStatusCode.Redirect, HttpStatusCode.MethodNotAllowed]);
         anyone.DefaultRequestHeaders.Authorization = new("Bearer", "a-scrape-token-of-some-length");
         Assert.Contains("# TYPE", await anyone.GetStringAsync("/metrics"), StringComparison.Ordinal);

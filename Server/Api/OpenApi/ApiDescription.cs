@@ -16,7 +16,9 @@ public static class ApiDescription
                 Version = "v1",
                 Description = "One control plane for Linux high availability and layer-4 load balancing. Errors are problem+json. "
                     + "To change a resource, send its ETag in If-Match. Any write may carry an Idempotency-Key. "
-                    + "A response leaves out the fields that are null. The examples use the demo's cluster.",
+                    + "A response leaves out the fields that are null. The examples use the demo's cluster.\n\n"
+                    + "Outside the browser, as with the curl lines on this page, add the header `Authorization: Bearer TOKEN`. "
+                    + "Create a token under Administration. Generate clients from `/swagger/v1/swagger.json`.",
                 Contact = new OpenApiContact { Name = "Whoever runs this portal" },
             });
             o.AddServer(new OpenApiServer { Url = "/", Description = "This portal" });
@@ -37,15 +39,12 @@ public static class ApiDescription
         app.UseSwagger(o =>
         {
             o.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
-            o.PreSerializeFilters.Add(static (document, request) => document.Servers =
-                [new OpenApiServer { Url = request.PathBase.Value is { Length: > 0 } prefix ? prefix : "/", Description = "This portal" }]);
+            o.PreSerializeFilters.Add(NameThisPortal);
         });
-        app.UseSwaggerUI(o =>
-        {
-            o.DocumentTitle = "ClusterPortal API";
-            o.DefaultModelsExpandDepth(0);
-            // UseRequestInterceptor evaluates a string, which the content security policy forbids.
-            o.InjectJavascript("../_content/ClusterPortal.Client/swagger.js");
-        });
+        SwaggerPage.Use(app);
     }
+
+    /// <summary>Behind a reverse proxy, the portal's routes may have a prefix.</summary>
+    internal static void NameThisPortal(OpenApiDocument document, HttpRequest request) => document.Servers =
+        [new OpenApiServer { Url = request.PathBase.Value is { Length: > 0 } prefix ? prefix : "/", Description = "This portal" }];
 }

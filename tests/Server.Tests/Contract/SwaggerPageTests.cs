@@ -1,0 +1,33 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+
+namespace ClusterPortal.Server.Tests.Contract;
+
+[Collection(PortalCollection.Name)]
+public sealed class SwaggerPageTests(PortalFixture portal)
+{
+    [Fact]
+    public async Task Swagger_UI_reads_the_whole_description_as_OpenAPI_3_0()
+    {
+        using var admin = portal.Admin();
+        Assert.Contains("v1/ui.json", await admin.GetStringAsync("/swagger/index.js"), StringComparison.Ordinal);
+
+        var json = (await admin.GetFromJsonAsync<JsonObject>("/swagger/v1/ui.json"))!;
+        var shown = new ApiDocument(json);
+
+        Assert.StartsWith("3.0.", $"{json["openapi"]}", StringComparison.Ordinal);
+        Assert.Equal(Requests(ApiDocument.Current), Requests(shown));
+        Assert.Empty(Annotations(ApiDocument.Current).Except(Annotations(shown)));
+        Assert.All(shown.Schemas, schema => Assert.NotNull(schema.Value!["example"]));
+    }
+
+    private static IEnumerable<string> Requests(ApiDocument document) =>
+        document.Operations.Select(operation => $"{operation} {operation.Body}");
+
+    private static IEnumerable<string> Annotations(ApiDocument document) =>
+        from schema in document.Schemas
+        from field in schema.Value!["properties"]?.AsObject() ?? []
+        from keyword in (string[])["description", "default"]
+        where field.Value![keyword] is not null
+        select $"{schema.Key}.{field.Key}: {field.Value![keyword]}";
+}
