@@ -26,6 +26,24 @@ public sealed class JoinSecretTests
     }
 
     [RootFact]
+    public async Task Join_waits_for_a_member_that_starts_late()
+    {
+        using var pair = new AgentCluster(2);
+        pair.Command(1, "init --node a --vip 10.88.0.50/24 --peer b=10.88.0.2");
+        var printed = pair.PathOf("printed");
+        await File.WriteAllTextAsync(printed, "");
+
+        var join = Task.Run(() => pair.Command(2, $"join < {SecretOf(pair, 1)} > {printed}"));
+        await Wait.UntilAsync(() => join.IsCompleted || File.ReadAllText(printed).Contains("Waiting", StringComparison.Ordinal));
+        pair.Start(1);
+
+        await join;
+        Assert.Contains("for an answer from a on UDP port 694", await File.ReadAllTextAsync(printed), StringComparison.Ordinal);
+        pair.Start(2);
+        pair.WaitForStatus(1, "b up");
+    }
+
+    [RootFact]
     public void A_secret_that_no_member_can_confirm_gives_a_warning()
     {
         using var host = new AgentCluster(1);

@@ -70,10 +70,7 @@ internal sealed record TruthSite(string Name, int Nodes, Func<TruthCluster, Clus
         Wait.Until(() => cluster.Ask(1, "status").Contains("DOWN", StringComparison.Ordinal), cluster.Logs, pauseMs: 200);
         for (var host = 2; host <= cluster.Site.Nodes; host++)
         {
-            // On a busy machine the first node can answer too late. Nothing is changed then.
-            var said = "";
-            Wait.Until(() => !(said = cluster.Command(host, $"join < {cluster.StateOf(1)}/standalone/join-secret", exitCode: null))
-                .Contains("there is no answer", StringComparison.Ordinal), () => said);
+            cluster.Command(host, $"join < {cluster.StateOf(1)}/standalone/join-secret");
             cluster.Start(host);
         }
 

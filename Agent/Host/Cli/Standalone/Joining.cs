@@ -2,6 +2,7 @@ using System.Net;
 using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -10,6 +11,9 @@ namespace ClusterPortal.Agent.Host.Cli.Standalone;
 /// <summary>Proves a join secret against the running members, and gets their newest revision. A witness also adds itself.</summary>
 internal static class Joining
 {
+    /// <summary>A member may still be starting, or be very busy.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
+
     /// <param name="named">What --node says, if anything.</param>
     /// <returns>Standby: this host would take observing members for dead, and start what their predecessor runs.</returns>
     public static (JoinSecret Current, string Node, bool Standby) Run(JoinSecret secret, string? named, bool asWitness, TextWriter output)
@@ -21,10 +25,14 @@ internal static class Joining
         var (present, predecessors) = (relay.Members.Survey(others), Predecessor.Names(Predecessor.Find()));
         for (var tries = 1; present is [] && hasUnicast && tries < Members.FirstTries; tries++)
             present = relay.Members.Survey(others);
+        // Beside heartbeat, which has the port, no agent answers.
+        var needsAnswer = node is null || (hasUnicast && !predecessors.Contains(PredecessorProcess.LinuxHa, StringComparer.Ordinal));
+        if (present is [] && needsAnswer && hasUnicast && others.Count > 0)
+            present = AwaitMembers(relay, others, output);
         if (present.MaxBy(member => member.Revision.Number) is { } newest)
             secret = newest.Revision.Number > secret.Revision.Number ? secret.With(newest.Revision) : secret;
-        else if (node is null || (hasUnicast && !predecessors.Contains(PredecessorProcess.LinuxHa, StringComparer.Ordinal)))
-            throw Unanswered(secret.Topology, others, hasUnicast); // beside heartbeat, which has the port, no agent answers
+        else if (needsAnswer)
+            throw Unanswered(secret.Topology, others, hasUnicast);
         else
             output.WriteLine("warning: The secret was not verified, because no member can answer. Check that status shows the peers up.");
         var topology = relay.Topology = secret.Topology;
@@ -49,6 +57,21 @@ internal static class Joining
 
     public static string Ports(ClusterTopology topology) =>
         string.Join(", ", topology.Paths.Where(path => path.Kind != PathKind.Serial).Select(path => path.Port).Distinct());
+
+    private static List<Member> AwaitMembers(DirectRelay relay, List<string> names, TextWriter output)
+    {
+        output.WriteLine($"Waiting up to {LongestWait.TotalSeconds} s for an answer from {string.Join(", ", names)} "
+            + $"on UDP port {Ports(relay.Topology)}.");
+        List<Member> present = [];
+        Polling.Until(AnyAnswers, LongestWait, TimeSpan.FromMilliseconds(200));
+        return present;
+
+        bool AnyAnswers()
+        {
+            present = relay.Members.Survey(names);
+            return present.Count > 0;
+        }
+    }
 
     private static AgentException Unanswered(ClusterTopology topology, List<string> asked, bool hasUnicast) => !hasUnicast
         ? ThisHost.NotIn(topology, "Give --node. Without a unicast path, add a new node with apply, and copy the secret afterwards.")
