@@ -28,10 +28,12 @@ internal static class StatusCommands
     {
         var command = new Command("status", "Show the cluster as this node sees it: its verdict, its problems and their remedies.")
         {
-            Flags.CheckHealth, Flags.Watch, Json, Flags.Output, ChangeSession.StateFolder,
+            Flags.CheckHealth, Flags.Nagios, Flags.Watch, Json, Flags.Output, ChangeSession.StateFolder,
         };
         command.SetAction(async (parsed, cancel) =>
         {
+            if (parsed.GetValue(Flags.Nagios))
+                return (await ReadAsPluginAsync(parsed, time, cancel)).Print();
             if (parsed.GetValue(Flags.Watch) && parsed.GetValue(Flags.CheckHealth))
                 throw new AgentException("--check needs a command that ends. Leave out --watch.", ExitCodes.Usage);
             for (string? shown = null; parsed.GetValue(Flags.Watch); await Task.Delay(Interval, time, cancel))
@@ -64,11 +66,30 @@ internal static class StatusCommands
         return command;
     }
 
+    private static async Task<PluginResult> ReadAsPluginAsync(ParseResult parsed, TimeProvider time, CancellationToken cancel)
+    {
+        var hasFormat = parsed.GetValue(Json) || parsed.GetValue(Flags.Output) != "table";
+        if (hasFormat || parsed.GetValue(Flags.Watch) || parsed.GetValue(Flags.CheckHealth))
+            return PluginResult.Unknown("--nagios has its own output and exit codes. Leave out --check, --watch, --json and --output.");
+        try
+        {
+            var report = JsonNode.Parse((await ReadSettledAsync(parsed, time, cancel)).Text!)!;
+            return report["verdict"].Deserialize(ContractJson.Default.Verdict) is { } verdict
+                ? PluginResult.Of(verdict)
+                : PluginResult.Unknown("The agent has no topology yet, or is older than 0.5.0.");
+        }
+        catch (Exception e) when (e is AgentException or IOException or UnauthorizedAccessException)
+        {
+            return PluginResult.Unknown(e.Message);
+        }
+    }
+
     /// <summary>One look cannot tell a handover that is stuck from one that has just begun, so a check looks again.</summary>
     private static async Task<ControlResponse> ReadSettledAsync(ParseResult parsed, TimeProvider time, CancellationToken cancel)
     {
         var (response, began) = (Read(parsed), time.GetTimestamp());
-        while (parsed.GetValue(Flags.CheckHealth) && response.Provisional == true && time.GetElapsedTime(began) < LongestHandover)
+        var isCheck = parsed.GetValue(Flags.CheckHealth) || parsed.GetValue(Flags.Nagios);
+        while (isCheck && response.Provisional == true && time.GetElapsedTime(began) < LongestHandover)
         {
             await Task.Delay(Interval, time, cancel);
             response = Read(parsed);
@@ -85,15 +106,16 @@ internal static class StatusCommands
     private static ControlResponse Read(ParseResult parsed)
     {
         var (state, format) = (parsed.GetRequiredValue(ChangeSession.StateFolder), parsed.GetRequiredValue(Flags.Output));
+        var wantsJson = parsed.GetValue(Json) || parsed.GetValue(Flags.Nagios);
         if (ControlPaths.IsForbidden(state))
         {
             var summary = SummarySocket.Read(state);
-            var text = format != "table" ? Format(JsonNode.Parse(summary.Json)!) : parsed.GetValue(Json) ? summary.Json : summary.Text;
+            var text = format != "table" ? Format(JsonNode.Parse(summary.Json)!) : wantsJson ? summary.Json : summary.Text;
             return new(Ok: true, text) { Healthy = summary.Healthy, Provisional = summary.Provisional };
         }
 
         if (format == "table")
-            return ControlClient.Ask(state, new(parsed.GetValue(Json) ? "report" : "status") { AskPeers = true });
+            return ControlClient.Ask(state, new(wantsJson ? "report" : "status") { AskPeers = true });
         var view = ActionWatch.Look(state, []).View;
         var status = ClusterView.Judged(view.Status, view.IsProvisional ? KnownProblems(state) : null);
         return StatusSummary.Response(

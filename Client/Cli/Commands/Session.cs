@@ -60,15 +60,20 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
     public static string PathOf(string cluster) => "clusters/" + PortalRequest.Segment(cluster);
 
     /// <summary>Gives a command its action, and turns failures into a message and an exit code.</summary>
-    public static Command Run(Command command, Func<Session, Task> action)
+    public static Command Run(Command command, Func<Session, Task> action) => RunWithExitCode(command, async session =>
+    {
+        await action(session);
+        return (int)ExitCode.Ok;
+    });
+
+    public static Command RunWithExitCode(Command command, Func<Session, Task<int>> action)
     {
         command.SetAction(async (parsed, cancel) =>
         {
             using var session = new Session(parsed, cancel);
             try
             {
-                await action(session);
-                return (int)ExitCode.Ok;
+                return await action(session);
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)
             {
@@ -103,7 +108,7 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
 
     public void Dispose() => _portal?.Dispose();
 
-    private static CliException? Explain(Exception e) => e switch
+    public static CliException? Explain(Exception e) => e switch
     {
         CliException known => known,
         IOException or UnauthorizedAccessException =>

@@ -19,10 +19,12 @@ internal static class StatusCommand
         var (watch, check) = (Flags.Watch, Flags.CheckHealth);
         var command = new Command("status", "Show a cluster's nodes, groups, services and problems; list the clusters if none is chosen.")
         {
-            Session.ClusterArgument, watch, check,
+            Session.ClusterArgument, watch, check, Flags.Nagios,
         };
-        return Session.Run(command, async session =>
+        return Session.RunWithExitCode(command, async session =>
         {
+            if (session.Args.GetValue(Flags.Nagios))
+                return (await ReadAsPluginAsync(session)).Print();
             if (session.Args.GetValue(watch))
             {
                 if (session.Args.GetValue(check))
@@ -32,13 +34,28 @@ internal static class StatusCommand
 
             var screen = await ReadAsync(session);
             session.Printer.Print(screen.Document, () => screen.Lines);
-            if (session.Args.GetValue(check) && !screen.IsHealthy)
+            if (session.Args.GetValue(check) && !screen.Clusters.All(cluster => StatusCheck.Passes(cluster.Verdict)))
                 throw new CliException(ExitCode.Unhealthy, "The status is not healthy.");
+            return (int)ExitCode.Ok;
         });
     }
 
     public static StatusView ViewOf(Session session, PortalAnswer status) =>
         new(CliJson.Read<ClusterStatus>(status.Json), status.Date) { ClusterSuffix = session.ClusterSuffix };
+
+    private static async Task<PluginResult> ReadAsPluginAsync(Session session)
+    {
+        if (!session.Printer.IsTable || session.Args.GetValue(Flags.Watch) || session.Args.GetValue(Flags.CheckHealth))
+            return PluginResult.Unknown("--nagios has its own output and exit codes. Leave out --check, --watch and --output.");
+        try
+        {
+            return PluginResult.WorstOf((await ReadAsync(session)).Clusters);
+        }
+        catch (Exception e) when (Session.Explain(e) is { } failure)
+        {
+            return PluginResult.Unknown(failure.Message);
+        }
+    }
 
     private static async Task<Screen> ReadAsync(Session session)
     {
@@ -50,7 +67,7 @@ internal static class StatusCommand
             {
                 var hint = all.Count == 0 ? "Create a cluster with import or apply." : "For details: clusterportal status CLUSTER";
                 return new Screen(all, [.. Listing.Clusters.Lines(all), "", hint],
-                    all.All(c => StatusCheck.Passes(CliJson.Read<Verdict>(c?["verdict"]))));
+                    [.. all.Select(c => ($"{c?["cluster"]?["name"]}", CliJson.Read<Verdict>(c?["verdict"])))]);
             }
 
             cluster = $"{all[0]?["cluster"]?["name"]}";
@@ -60,7 +77,7 @@ internal static class StatusCommand
         var view = ViewOf(session, answer);
         answer.Json["verdict"] = CliJson.Write(view.Verdict);
         answer.Json["problems"] ??= new JsonArray([.. view.Problems.Select(CliJson.Write)]); // a portal before 0.3.0 sends none
-        return new Screen(answer.Json, [.. view.Lines()], StatusCheck.Passes(view.Verdict));
+        return new Screen(answer.Json, [.. view.Lines()], [(cluster, view.Verdict)]);
     }
 
     private static async Task WatchAsync(Session session)
@@ -74,7 +91,7 @@ internal static class StatusCommand
             }
             catch (CliException e) when (e.IsTransient)
             {
-                screen = new Screen(new JsonObject { ["error"] = e.Message }, [e.Message, "Trying again every second."], IsHealthy: false);
+                screen = new Screen(new JsonObject { ["error"] = e.Message }, [e.Message, "Trying again every second."], Clusters: []);
             }
 
             if (shown?.SequenceEqual(screen.Lines, StringComparer.Ordinal) == true)
@@ -86,5 +103,5 @@ internal static class StatusCommand
         }
     }
 
-    private sealed record Screen(JsonNode Document, IReadOnlyList<string> Lines, bool IsHealthy);
+    private sealed record Screen(JsonNode Document, IReadOnlyList<string> Lines, IReadOnlyList<(string Name, Verdict Verdict)> Clusters);
 }

@@ -44,7 +44,9 @@ internal static partial class Terminal
     public static void Lines(IEnumerable<string> lines) => Write(string.Concat(lines.Select(line => Safe(line) + "\n")));
 
     /// <summary>Progress, warnings and errors. They may quote the command line, so API tokens are masked.</summary>
-    public static void Note(string text) => Console.Error.WriteLine(Safe(ApiToken().Replace(text, "cp_***")));
+    public static void Note(string text) => Console.Error.WriteLine(Safe(WithoutTokens(text)));
+
+    public static string WithoutTokens(string text) => ApiToken().Replace(text, "cp_***");
 
     /// <summary>Only for a person. A terminal that has been closed meanwhile does not end the command.</summary>
     public static void Progress(string text)

@@ -8,6 +8,11 @@ internal static class Flags
 {
     public static readonly Option<bool> CheckHealth = new("--check") { Description = "Exit with code 9 unless the cluster is healthy." };
 
+    public static readonly Option<bool> Nagios = new("--nagios")
+    {
+        Description = "Act as a Nagios plugin: print one line, and exit with 0 (OK), 1 (warning), 2 (critical) or 3 (unknown).",
+    };
+
     public static readonly Option<bool> CheckPlan = new("--check") { Description = "Exit with 10 if apply would change anything." };
 
     public static readonly Option<bool> Watch = new("--watch", "-w") { Description = "Show it again whenever it changes." };

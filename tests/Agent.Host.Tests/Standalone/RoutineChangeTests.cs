@@ -48,6 +48,8 @@ public sealed class RoutineChangeTests : IDisposable
         Pair.Form();
         WaitForVerdict(2, "Healthy");
         Pair.Command(2, "status --check");
+        Assert.StartsWith("CLUSTER OK: Healthy", Pair.Command(2, "status --nagios"));
+        Assert.StartsWith("CLUSTER UNKNOWN: --nagios has", Pair.Command(2, "status --nagios --json", exitCode: 3));
         Assert.Contains("standby a: done", Pair.Command(2, "standby a --allow interruption"));
         Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "standby --allow interruption", exitCode: 1));
         Assert.Equal(2, Pair.Session(requests: 1));
@@ -56,9 +58,14 @@ public sealed class RoutineChangeTests : IDisposable
         WaitForVerdict(1, "A VIP is down");
         foreach (var flags in (string[])["", "--json", "-o json", "-o yaml"])
             Assert.Contains(ProblemCode.GroupDown, Pair.Command(1, $"status --check {flags}", exitCode: 9));
+        Assert.StartsWith("CLUSTER CRITICAL: A VIP is down", Pair.Command(1, "status --nagios", exitCode: 2));
         Pair.Command(2, "online a");
         Pair.WaitForServer(1);
     }
+
+    [RootFact]
+    public void The_plugin_reports_a_missing_agent_as_unknown() =>
+        Assert.StartsWith("CLUSTER UNKNOWN: ", Pair.Command(1, "status --nagios", exitCode: 3));
 
     [RootFact]
     public void An_older_export_does_not_undo_the_edit_of_a_colleague()

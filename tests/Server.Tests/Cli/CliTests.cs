@@ -156,8 +156,11 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
         await _user.FailsAsync(7, "No fence device", "fence", "lb1");
         Assert.Contains("failed", (await _user.RunAsync(1, ["standby", "lb1"])).Out, StringComparison.Ordinal);
         Assert.Contains("not-enrolled", (await _user.RunAsync(9, ["status", "--check"])).Out, StringComparison.Ordinal);
+        Assert.StartsWith($"CLUSTER UNKNOWN: {_name}: ", (await _user.RunAsync(3, ["status", "--nagios"])).Out, StringComparison.Ordinal);
         await _user.OkAsync("delete", "cluster", _name);
         Assert.Null(portal.Live.Find(_name));
+        var missing = await _user.RunAsync(3, ["status", "--nagios"]);
+        Assert.StartsWith("CLUSTER UNKNOWN: There is no cluster", missing.Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,53 @@
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Client.Shell.Views;
+
+/// <summary>The exit codes of a Nagios plugin.</summary>
+internal enum PluginState
+{
+    Ok = 0,
+    Warning = 1,
+    Critical = 2,
+    Unknown = 3,
+}
+
+/// <summary>What <c>status --nagios</c> reports.</summary>
+internal sealed record PluginResult(PluginState State, string Text)
+{
+    /// <summary>A cluster whose state is unknown may be down, so it ranks above one with a warning.</summary>
+    private static readonly PluginState[] WorstFirst = [PluginState.Critical, PluginState.Unknown, PluginState.Warning, PluginState.Ok];
+
+    public static PluginResult Unknown(string reason) => new(PluginState.Unknown, reason);
+
+    public static PluginResult Of(Verdict verdict) => new(StateOf(verdict), $"{Wording.Title(verdict)}. {Wording.Sentence(verdict)}");
+
+    /// <summary>The result of the cluster that is worst off, with its name.</summary>
+    public static PluginResult WorstOf(IReadOnlyList<(string Name, Verdict Verdict)> clusters)
+    {
+        if (clusters.Count == 0)
+            return Unknown("The portal has no cluster.");
+        var worst = clusters.MinBy(cluster => Array.IndexOf(WorstFirst, StateOf(cluster.Verdict)));
+        var result = Of(worst.Verdict);
+        var healthy = clusters.Count(cluster => StateOf(cluster.Verdict) == PluginState.Ok);
+        var count = clusters.Count > 1 ? $"Healthy clusters: {healthy} of {clusters.Count}. " : "";
+        return result with { Text = $"{count}{worst.Name}: {result.Text}" };
+    }
+
+    /// <returns>The exit code.</returns>
+    public int Print()
+    {
+        // Nagios reads whatever follows a vertical bar as performance data.
+        Terminal.Line($"CLUSTER {State.ToString().ToUpperInvariant()}: {Terminal.WithoutTokens(Text).Replace('|', '/')}");
+        return (int)State;
+    }
+
+    private static PluginState StateOf(Verdict verdict) => verdict.Grade switch
+    {
+        _ when StatusCheck.Passes(verdict) => PluginState.Ok,
+        "warn" => PluginState.Warning,
+        "bad" => PluginState.Critical,
+        _ => PluginState.Unknown,
+    };
+}
