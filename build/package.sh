@@ -139,7 +139,6 @@ stage() { # tree
   man_page "$name" "$section" "${summary_of[$program]}" <"$work/help" | gzip -9n >"$1/usr/share/man/man$section/$name.$section.gz"
   completion "$name" <"$work/help" >"$1/usr/share/bash-completion/completions/$name"
   stage_manual "$doc"
-  gzip -9n <"$root/CHANGELOG.md" >"$doc/CHANGELOG.md.gz"
   # The portal's published list leaves out design-time packages. A native program has only the list that it was compiled from.
   notices "$(compgen -G "$built/*.deps.json" || say "$built.deps.json")" >"$doc/THIRD-PARTY-NOTICES"
   [ "$program" != server ] || for library in "$root"/Client/wwwroot/lib/*; do
@@ -156,6 +155,18 @@ stage_manual() { # folder
   while read -r file; do
     install -D -m 0644 "$root/$file" "$1/$file"
   done < <(cd "$root" && find docs examples -name '*.md' -o -name '*.yaml' -o -name '*.schema.json')
+  gzip -9n <"$root/CHANGELOG.md" >"$1/CHANGELOG.md.gz"
+  while read -r file; do mend_links "$file"; done < <(find "$1" -name '*.md')
+}
+
+# Of what the package lacks, a picture is dropped, and a link to a file of the source tree becomes plain text.
+mend_links() { # page
+  local target
+  sed -i 's|/CHANGELOG\.md)|/CHANGELOG.md.gz)|g' "$1"
+  while read -r target; do
+    [ ! -e "${1%/*}/$target" ] || continue
+    sed -i -E "s|!\[[^]]*\]\($target\)||g; s|\[([^]]*)\]\($target(#[^)]*)?\)|\1|g" "$1"
+  done < <(grep -oP '\]\(\K[\w./-]+(?=[#)])' "$1" | sort -u)
 }
 
 stage_cli() { install "$built/$name" "$1/usr/bin/"; }
