@@ -21,10 +21,9 @@ test_projects() { (cd "$root/tests" && printf '%s\n' *.Tests Lab); }
 
 # These only compute, so they can share the cores with a compiler.
 computing=(Shared.Tests Agent.Core.Tests Client.Tests)
-# The others wait for real agents and servers much of the time, so three lanes of about equal length fit on two cores.
-# The third lane has every project that is not named here. Guests take both cores.
-first_lane=(Server.Tests)
-second_lane=(Lab EndToEnd.Tests)
+# A browser needs whole seconds of a core, which it does not get beside the dozens of agents and databases of the other projects.
+with_browser=(Journey.Tests EndToEnd.Tests)
+# Guests take both cores.
 guests=Machines.Tests
 
 test_verb() {
@@ -58,8 +57,10 @@ run_suite() { # project, filter
   if [ "$suite" = standard ]; then
     stage_of "$results" "tests" run_standard
   else
-    stage_of "$results" "programs, static checks and computing tests" run_computing
+    stage_of "$results" "the released agent and static checks" release_and_check
+    stage_of "$results" "packages, computing tests and the IPVS lab" run_computing
     stage_of "$results" "tests with real agents and servers" run_real
+    stage_of "$results" "tests with a browser, and guides" run_with_browser
     if is_chosen "$guests"; then stage_of "$results" "packages and guests" run_guests; fi
     stage_of "$results" "retries" again "$results"
   fi
@@ -158,25 +159,33 @@ run_standard() {
   wait $!
 }
 
-run_computing() {
-  local beside debian
+# The native compiler often uses only one core, and the checks take the other.
+release_and_check() {
+  local checks debian
   { ! is_chosen Journey.Tests || build/guide prepare; } & # now, because it mostly waits for downloads
   debian=$!
   if is_chosen EndToEnd.Tests; then build_programs; fi # now, so that its "up" does not compile beside running agents
-  (
-    renice -n 15 -p "$BASHPID" >/dev/null || true # the native compiler takes longer, and often uses only one core
-    run_lane "${computing[@]}"
-    if ((whole)) && [ "$suite" != soak ]; then static_checks; fi
-  ) &
-  beside=$!
+  if ((whole)) && [ "$suite" != soak ]; then static_checks; fi &
+  checks=$!
   if needs_released_agent; then publish_agent; fi
+  wait "$checks"
+  wait "$debian"
+}
+
+# The lab runs one test at a time, on one core, and often waits. Work without deadlines fills the rest of the machine.
+run_computing() {
+  local in_lab beside
+  run_lane Lab &
+  in_lab=$!
+  run_lane "${computing[@]}" &
+  beside=$!
   if is_chosen Journey.Tests; then
     (package --arch "$host_arch")
     # The tests start the CLI hundreds of times, and the released one starts in a fraction of the time.
     export CLUSTERPORTAL_CLI=$release/cli-$host_arch/clusterportal
   fi
   wait "$beside"
-  wait "$debian"
+  wait "$in_lab"
 }
 
 # It starts in a fraction of the time. Several agents that compile themselves would stall the lab's single processor.
@@ -187,18 +196,24 @@ needs_released_agent() {
   esac
 }
 
+# The portal's tests take about as long as those of all projects that no other stage names.
 run_real() {
-  local project rest=() first second
+  local project rest=() portal
   for project in "${projects[@]}"; do
-    [[ " ${computing[*]} ${first_lane[*]} ${second_lane[*]} $guests " == *" $project "* ]] || rest+=("$project")
+    [[ " ${computing[*]} Lab Server.Tests ${with_browser[*]} $guests " == *" $project "* ]] || rest+=("$project")
   done
-  run_lane "${first_lane[@]}" &
-  first=$!
-  run_lane "${second_lane[@]}" &
-  second=$!
+  run_lane Server.Tests &
+  portal=$!
   run_lane "${rest[@]}"
+  wait "$portal"
+}
+
+run_with_browser() {
+  local first
+  run_lane "${with_browser[0]}" &
+  first=$!
+  run_lane "${with_browser[@]:1}"
   wait "$first"
-  wait "$second"
 }
 
 run_guests() {
