@@ -24,6 +24,11 @@ public sealed partial class RevisionPage
     [Parameter]
     public long Number { get; set; }
 
+    private bool IsNewest => Number == Status!.Cluster.Revision;
+
+    /// <value>The first revision is its own predecessor.</value>
+    private long Previous => _revisions.Select(r => r.Number).Where(n => n < Number).DefaultIfEmpty(Number).Max();
+
     protected override async Task OnParametersSetAsync()
     {
         await base.OnParametersSetAsync();
@@ -35,7 +40,7 @@ public sealed partial class RevisionPage
         if (_document is null)
             return;
         (_format, _files) = ("json", [new ExportedFile("topology.json", _document)]);
-        _from = _revisions.Select(r => r.Number).Where(n => n < Number).DefaultIfEmpty(Number).Max();
+        _from = Previous;
         _changes = await Portal.Diff(Cluster, _from, Number);
     }
 

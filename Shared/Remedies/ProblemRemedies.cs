@@ -57,7 +57,7 @@ internal static class ProblemRemedies
         + $"port, set \"clientCheck\". If only the nodes are rejected, run \"cleanup {group}\".";
 
     public static Sentence PrepareServer =>
-        $"Correct that on the real server, in a way that survives a reboot, or start its agent. It gets clients again within seconds.";
+        $"Set the server up for the VIP in a way that survives a reboot, or start its agent. It then gets clients within seconds.";
 
     public static Sentence EqualRoutes =>
         $"Compare the output of \"ip route\" on the nodes, and correct the route that is wrong or missing.";

@@ -122,6 +122,15 @@ public sealed class EditingPageTests : Circuit
     }
 
     [Fact]
+    public void The_page_of_a_change_undoes_it()
+    {
+        var page = Render<RevisionPage>(p => p.Add(r => r.Cluster, "web-pair").Add(r => r.Number, 12));
+        page.FindAll("header button").Single(button => button.TextContent == "Undo this change…").Click();
+        page.Find("dialog button.primary").Click();
+        Assert.Equal(["stage rollback web-pair 11 \"12\" "], Portal.Calls);
+    }
+
+    [Fact]
     public void The_import_accounts_for_every_line_and_goes_to_the_new_cluster()
     {
         Portal.Report = ImportSamples.Report();

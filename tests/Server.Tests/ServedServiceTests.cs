@@ -50,6 +50,7 @@ public sealed class ServedServiceTests
         var problem = Assert.Single(ClusterView.Of(status).Problems);
         Assert.Equal($"Real server {Web2} of http fails the self-test: no VIP on lo", problem.Message);
         Assert.Contains("survives a reboot", problem.Remedy.Message, StringComparison.Ordinal);
+        Assert.Equal("server-fails-self-test", ClusterView.Of(status).Verdict.Data["variant"]);
     }
 
     [Fact]

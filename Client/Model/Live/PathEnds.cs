@@ -60,6 +60,7 @@ internal sealed class PathEnds(ClusterStatus status, DateTimeOffset now)
             _ when isOnLostNode => (server.Grade == "bad" ? "bad" : "warn", "Path_NodeLost"),
             { State: "unknown" } when _view.Moves.Count > 0 => ("waiting", "Path_NoTraffic"),
             { State: "up" or "idle" } when directors.Count == 0 => ("waiting", "Path_NoTraffic"),
+            { State: "down", Check.FailsSelfTest: true } => ("bad", "Path_FailsSelfTest"),
             { State: "down" } => ("bad", "Path_CheckFails"),
             { State: "up" } when rate > 0 => ("good", "Path_UpAt"),
             _ => (server.Grade, "Server_" + server.State),

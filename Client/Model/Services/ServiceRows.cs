@@ -146,7 +146,7 @@ public static class ServiceRows
         if (server.Drain && line is null)
             return ("drained", "warn", "drained");
         if (check?.State == CheckState.Down)
-            return ("down", "bad", "check-down");
+            return ("down", "bad", check.FailsSelfTest == true ? "fails-self-test" : "check-down");
         if (server.Drain)
             return ("draining", "warn", line!.Weight > 0 ? "drain-pending" : "drain");
         if (line is null)

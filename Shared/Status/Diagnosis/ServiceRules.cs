@@ -76,7 +76,7 @@ internal static class ServiceRules
             {
                 Nodes = [.. server.Select(found => found.Report.Node).Distinct(StringComparer.Ordinal)],
                 Since = server.Min(found => view.OnPortalClock(found.Report, found.Check.Since)),
-                Data = [("service", first.Service)],
+                Data = failsSelfTest ? [("service", first.Service), ("reason", OperationKind.SelfTest)] : [("service", first.Service)],
                 Action = failsSelfTest
                     ? new(OperationKind.SelfTest, Service: first.Service)
                     : new(OperationKind.RunCheck, Service: first.Service, RealServer: server.Key),

@@ -152,7 +152,8 @@ internal static class VerdictRules
             ProblemCode.NotServed =>
                 (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),
             ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),
-            ProblemCode.ServerLost or ProblemCode.ServerDown => Degraded(problem.Code, ("what", Some(alike))),
+            ProblemCode.ServerLost => Degraded(problem.Code, ("what", Some(alike))),
+            ProblemCode.ServerDown => ServersDown(view, problem),
             ProblemCode.ConditionFailed when problem.Nodes.Any(node => view.ReportOf(node)!.Conditions.Any(one =>
                 (one.Group, one.Name, one.Kind) == (data["group"], data["condition"], ConditionReport.ServedKind))) =>
                 Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes, ("variant", "yielded")),
@@ -164,6 +165,17 @@ internal static class VerdictRules
             _ when problem.SubjectKind is SubjectKind.Node or SubjectKind.Cluster => Degraded(problem.Code, nodes),
             _ => Degraded(problem.Code, ("what", subject), nodes),
         };
+    }
+
+    /// <summary>A server that fails the self-test passes its health check, so one sentence cannot name both kinds.</summary>
+    private static (string, (string, string)[]) ServersDown(ClusterView view, ClusterProblem worst)
+    {
+        var reason = worst.Data.GetValueOrDefault("reason");
+        var alike = view.Problems.Where(p => p.Code == worst.Code && p.Severity == worst.Severity);
+        var servers = ("what", Some(alike.Where(p => p.Data.GetValueOrDefault("reason") == reason).Select(p => p.Subject)));
+        return reason == OperationKind.SelfTest
+            ? Degraded(worst.Code, servers, ("variant", "server-fails-self-test"))
+            : Degraded(worst.Code, servers);
     }
 
     /// <summary>A VIP that an operator keeps off its preferred node.</summary>
