@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Client.Components.Editing;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Components;
@@ -25,6 +26,8 @@ public sealed partial class RevisionPage
     public long Number { get; set; }
 
     private bool IsNewest => Number == Status!.Cluster.Revision;
+
+    private string UndoLabel => L.Say(IsNewest ? "Rollback_Undo" : "Rollback_UndoSince");
 
     /// <value>The first revision is its own predecessor.</value>
     private long Previous => _revisions.Select(r => r.Number).Where(n => n < Number).DefaultIfEmpty(Number).Max();

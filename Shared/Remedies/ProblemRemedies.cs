@@ -49,6 +49,10 @@ internal static class ProblemRemedies
         $"Run \"self-test\" on {node}. Check that the real servers have a route to the clients, and that no firewall or router drops their "
         + $"packets. With gate or ipip, remove \"conntrack\". A SYN flood looks the same.";
 
+    public static Sentence CheckNat(string node) =>
+        $"Run \"self-test\" on {node}. Check that the real servers have the director as their gateway. If the director has a stateful "
+        + $"firewall, set \"conntrack: true\". A SYN flood looks the same.";
+
     public static Sentence CheckStalledServer(string servers) =>
         $"Drain {servers}, and run \"self-test\". Check its route to the clients, its gateway and its firewall.";
 

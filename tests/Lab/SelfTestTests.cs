@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Lab.Tests.Directing;
 using ClusterPortal.Lab.Tests.Network;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 
 namespace ClusterPortal.Lab.Tests;
@@ -58,6 +59,11 @@ public sealed class SelfTestTests : IAsyncLifetime
             _ = client.ConnectAsync(IPAddress.Parse(Cluster.Vip), 80);
         await _cluster.AssertSelfTestAsync(ok: false, "answers requests", "5 connections of clients hang in their handshake");
         clients.ForEach(client => client.Dispose());
+
+        TrafficReport[] traffic = [new("g", Cluster.Vip, 80) { RealServer = "10.77.0.3:80", Stalls = true }];
+        var named = await _cluster.Network["d1"].Do(() => _cluster["d1"].Director.SelfTestAsync("web", "10.77.0.3:80", traffic));
+        Assert.False(named.Ok);
+        Assert.StartsWith("The clients' connections to ", Assert.Single(named.Findings!), StringComparison.Ordinal);
     }
 
     private void Set(string name, int value) => Real.Do(() =>

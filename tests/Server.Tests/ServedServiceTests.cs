@@ -34,12 +34,31 @@ public sealed class ServedServiceTests
     }
 
     [Fact]
+    public void The_remedy_for_NAT_names_the_gateway_and_asks_for_conntrack()
+    {
+        var nat = Http with { RealServers = [.. Http.RealServers.Select(server => server with { Forwarding = ForwardingMethod.Masq })] };
+        var status = Directing([Port with { Stalls = true }]).Status with { Topology = Lvs with { VirtualServices = [nat] } };
+        var remedy = Assert.Single(ClusterView.Of(status).Problems).Remedy.Message;
+        Assert.Contains("gateway", remedy, StringComparison.Ordinal);
+        Assert.Contains("set \"conntrack: true\"", remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_real_server_whose_clients_stall_is_named()
     {
         var problem = Assert.Single(Directing([Port with { Completes = true }, Port with { Stalls = true, RealServer = Web2 }]).Problems);
         Assert.Equal(ProblemCode.PartlyServed, problem.Code);
         Assert.Contains($"second ({Web2})", problem.Message, StringComparison.Ordinal);
         Assert.StartsWith($"Drain second ({Web2})", problem.Remedy.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_verdict_names_a_server_that_loses_requests_before_one_that_gets_none()
+    {
+        TrafficReport[] traffic = [Port with { Completes = true }, Port with { Stalls = true, RealServer = Web2 }];
+        var verdict = Directing(traffic, down: "192.0.2.21:80").Verdict;
+        Assert.Equal("stalls", verdict.Data["reason"]);
+        Assert.Equal($"second ({Web2})", verdict.Data["what"]);
     }
 
     [Fact]

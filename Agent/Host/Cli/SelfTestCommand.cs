@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.Text.Json;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -29,15 +31,18 @@ internal static class SelfTestCommand
         if (name is not null && services.Find(name) is null)
             throw new AgentException($"Revision {revision.Number} has no virtual service {name}. It has: {string.Join(", ", services.All.Select(s => s.Service.Name))}.");
         using var kernel = new LinuxKernel();
+        if (state.ReadIdentity() is { } identity && !topology.MayDirect(identity.Node))
+            throw new AgentException($"{identity.Node} is not a director. Run this on the active director, which status shows.");
         if (!kernel.Ipvs.Available)
             throw new AgentException(IpvsSupport.Missing.ToString());
         var tried = services.All.Where(s => name is null ? SelfTest.Holder(kernel, s) is not null : s.Service.Name == name).ToList();
         if (tried.Count == 0)
             throw new AgentException("This node holds no VIP of a virtual service. Run this on the active director, which status shows.");
+        var traffic = ReadTraffic(directory);
         var ok = true;
         foreach (var declared in tried)
         {
-            var test = new SelfTest(kernel, kernel.Ipvs, declared, services.Nodes);
+            var test = new SelfTest(kernel, kernel.Ipvs, declared, services.Nodes) { Traffic = traffic };
             var result = test.Run();
             Console.WriteLine($"{declared.Service.Name}: {Summary(result, test.HasServedClient)}");
             foreach (var finding in result.Findings ?? [])
@@ -46,6 +51,19 @@ internal static class SelfTestCommand
         }
 
         return ok ? ExitCodes.Ok : ExitCodes.Failed;
+    }
+
+    private static IReadOnlyList<TrafficReport> ReadTraffic(string directory)
+    {
+        try
+        {
+            var report = ControlClient.Ask(directory, new ControlRequest("report")).Text!;
+            return JsonSerializer.Deserialize(report, ContractJson.Default.NodeReport)?.Traffic ?? [];
+        }
+        catch (AgentException)
+        {
+            return []; // no agent runs
+        }
     }
 
     private static string Summary(CommandResult result, bool hasServedClient)

@@ -210,14 +210,14 @@ public sealed partial class Director : IAsyncDisposable
         Later(() => Admit(() => _admission.SeeTraffic(servers, LeaseClock.Now)));
 
     /// <summary>Tries a service for real. On a thread of its own: it takes seconds.</summary>
-    public Task<CommandResult> SelfTestAsync(string? service, string? server = null)
+    public Task<CommandResult> SelfTestAsync(string? service, string? server = null, IReadOnlyList<TrafficReport>? traffic = null)
     {
         var services = Volatile.Read(ref _declared);
         if (!Active || services.Find(service ?? "") is not { } declared)
             return Task.FromResult(CommandResult.Refused($"{_node} is not a director of the service {service}."));
         if (!_selfTests.Forwards || !_hasTable)
             return Task.FromResult(CommandResult.Refused($"The kernel of {_node} has no ip_vs, so the test cannot run."));
-        return Task.Factory.StartNew(new SelfTest(_kernel, _ipvs, declared, services.Nodes) { Only = server }.Run,
+        return Task.Factory.StartNew(new SelfTest(_kernel, _ipvs, declared, services.Nodes) { Only = server, Traffic = traffic ?? [] }.Run,
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 

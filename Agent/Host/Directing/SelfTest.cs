@@ -32,10 +32,16 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     /// <value>The one real server to try, as <c>address:port</c>. Null: all of them, and the neighbours.</value>
     public string? Only { get; init; }
 
+    /// <value>How the running agent judges the clients' latest connections. The table also has those from before a fault.</value>
+    public IReadOnlyList<TrafficReport> Traffic { get; init; } = [];
+
     /// <value>After <see cref="Run"/>: the table holds a connection that a client has completed.</value>
     public bool HasServedClient { get; private set; }
 
     private VirtualService Service => declared.Service;
+
+    private IEnumerable<TrafficReport> Stalls => Traffic.Where(seen => seen.Stalls && Service.Protocol == IpvsProtocol.Tcp
+        && seen.Port == Service.Port && IPAddress.Parse(seen.Address).Equals(declared.Vip));
 
     /// <summary>The service's address where neighbours see it; null: it is not on this node.</summary>
     public static InterfaceAddress? Holder(IKernel kernel, DeclaredService declared)
@@ -116,7 +122,8 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
 
     private void AskServer(InterfaceAddress holder, RealServer server, bool takesClients)
     {
-        Sentence takesNone = $"{_test.NameOf(server)} takes no new connections at the moment.";
+        var name = _test.NameOf(server);
+        Sentence takesNone = $"{name} takes no new connections at the moment.";
         if (!takesClients && !ServerHealth.Candidates(Service).Contains(server))
         {
             Good(takesNone);
@@ -130,9 +137,11 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
         else if (!takesClients)
             Good(takesNone);
         else if (result.Outcome == ServerOutcome.Down && Service.Protocol != IpvsProtocol.Tcp)
-            Good($"{Service.Protocol} has no handshake, and {_test.NameOf(server)} does not answer TCP, so it cannot be tested.");
+            Good($"{Service.Protocol} has no handshake, and {name} does not answer TCP, so it cannot be tested.");
         else if (result.Outcome == ServerOutcome.Down)
             Wrong(result.Finding);
+        else if (Stalls.Any(seen => seen.RealServer == IpvsCompiler.ServerName(Service, server)))
+            Wrong($"The clients' connections to {name} stall. Check its route to the clients, its gateway and its firewall.");
         else
             Good(result.Finding);
 
@@ -151,13 +160,14 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
             .Where(one => one.Virtual.Address.Equals(vip) && (Service.Port == 0 || one.Virtual.Port == Service.Port))
             .Where(one => one.Client.Port > 0 && !own.Contains(one.Client.Address) && !one.Client.Address.Equals(_nobody)).ToList();
         var hung = clients.Count(one => one.State == "SYN_RECV");
-        HasServedClient = clients.Exists(one => one.State is not ("SYN_RECV" or "CLOSE" or "NONE"));
+        var allStall = Stalls.Any(seen => seen is { RealServer: null, Completes: false });
+        HasServedClient = !allStall && clients.Exists(one => one.State is not ("SYN_RECV" or "CLOSE" or "NONE"));
         if (HasServedClient)
             return;
         if (hung >= leastHung)
         {
             Wrong($"{hung} connections of clients hang in their handshake, and none has completed. Check the real servers' routes to the "
-                + $"clients, and this node's firewall. With gate or ipip, remove \"conntrack\".");
+                + $"clients, and this node's firewall. Behind a stateful one, masq needs \"conntrack\", and gate or ipip fail with it.");
         }
         else
         {

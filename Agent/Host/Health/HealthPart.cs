@@ -58,6 +58,8 @@ internal sealed class HealthPart : IReportSource, IDisposable
 
     public NotifyRunner Hooks { get; }
 
+    public IReadOnlyList<TrafficReport> Traffic => _verifier?.Clients?.Traffic ?? [];
+
     /// <summary>Only while the loop runs.</summary>
     public void Follow(ClusterTopology topology)
     {

@@ -84,7 +84,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
                 $"\"{server}\" does not identify a real server of {name}. It has: {Some(ServerNames.Of(service, status.Topology))}.")
         : plan(service);
 
-    private static string Some(IEnumerable<string> names) =>
+    internal static string Some(IEnumerable<string> names) =>
         string.Join(", ", names.Take(MostNamed + 1).Select((name, i) => i < MostNamed ? name : "…").DefaultIfEmpty("–"));
 
     private ActionPlan Standby(string node)

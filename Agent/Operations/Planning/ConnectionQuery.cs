@@ -61,8 +61,9 @@ internal sealed class ConnectionQuery(ClusterStatus status, INodeChannel channel
             var server = ServerNames.Resolve(request, status.Topology).RealServer!;
             if (!IsEndpoint(server))
             {
+                var known = ActionPlanner.Some(ServerNames.Of(service, status.Topology));
                 return Answers.Invalid<ConnectionFilter>("/realServer", "unknown-server",
-                    $"{service.Name} has no real server \"{given}\". Write it as address:port.");
+                    $"\"{given}\" does not identify a real server of {service.Name}. It has: {known}.");
             }
 
             resolved = resolved with { RealServer = server };

@@ -106,7 +106,7 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
                 ? Standing.Mark(then, now) : null,
             Notes = [.. Unfinished(status, draft is not null && refusal is null), .. outcome.Answer.Notes, .. planner.Restarts(),
                 .. Unstaged(staging), .. TimingNotes.LongLeases(timing), .. plan.Notes, .. AnycastNotes.Of(before, after),
-                .. VirtualMacNotes.Of(before, after), .. Drains.Notes(planner.Hurt(), after)],
+                .. VirtualMacNotes.Of(before, after), .. ConntrackNotes.Of(before, after), .. Drains.Notes(planner.Hurt(), after)],
         };
     }
 

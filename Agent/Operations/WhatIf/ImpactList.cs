@@ -118,11 +118,30 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, DraftRev
                 impact = Stop(service, group,
                     $"{Subject(ImpactKind.Service, service.Name)} stops, because no real server is left to take new connections.");
             }
+            else if (next is not null && new FaultyServers(view, service).OnlyStalledRemain(afterwards.Taking(next)))
+            {
+                impact = Stop(service, group,
+                    $"{Subject(ImpactKind.Service, service.Name)} stops, because the connections to all remaining real servers stall.");
+            }
 
             var isHeld = vips.Contains(what) ? served.Contains(what) : view.OwnerOf(group) is not null;
             if (impact is not null && isHeld && Answers(service, health))
-                yield return impact.Effect == ImpactEffect.Move ? WithConnections(impact, nextGroup) : impact;
+            {
+                var isMove = impact.Effect == ImpactEffect.Move;
+                yield return isMove ? WithUntestedServers(WithConnections(impact, nextGroup), service, next!) : impact;
+            }
         }
+    }
+
+    private Impact WithUntestedServers(Impact move, VirtualService service, VirtualService next)
+    {
+        var faulty = new FaultyServers(view, service).UnknownTo(move.To ?? "", move.From ?? "", next);
+        if (faulty.Count == 0)
+            return move;
+        var servers = string.Join(", ", faulty.Take(MostServers));
+        Sentence advice =
+            $"Drain {servers} first, or some requests fail for about 3 s, until {move.To} has repeated the failed self-test.";
+        return move with { Message = Sentence.Text(Sentence.Join([Sentence.Reported(move.Message), advice])) };
     }
 
     /// <summary>The real servers that have failed the draft's check on all of these directors.</summary>

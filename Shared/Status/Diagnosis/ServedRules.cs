@@ -66,16 +66,18 @@ internal static class ServedRules
         var kind = first.Service is null ? SubjectKind.Group : SubjectKind.Service;
         var subject = first.Service ?? first.Group;
         var fault = alike.TrueForAll(one => one.Fault == first.Fault) ? first.Fault : ServedFault.Other;
+        var isNatOutage = isDown && fault == ServedFault.Stalls && UsesOnlyNat(view, first.Service);
+        var remedy = isNatOutage ? ProblemRemedies.CheckNat(Some(owners)) : Remedy(first, fault, owners, observers);
         return new(isDown ? ProblemCode.NotServed : ProblemCode.PartlyServed, isDown ? Critical : Warning, kind, subject,
             isDown ? (Sentence)$"{what} is not served. {Sentence.Reported(first.Message)}"
                 : first.State == ServedState.Unverified ? (Sentence)$"{what} may not be served. {Sentence.Reported(first.Message)}"
                 : $"{what} is only partly served. {Sentence.Reported(first.Message)}",
-            Remedy(first, fault, owners, observers))
+            remedy)
         {
             Nodes = isDown ? owners : observers,
             Since = isDown ? alike.Min(one => one.Since) : null,
             Data = [("address", first.Address), ("group", first.Group), ("service", first.Service), ("observers", Names(observers)),
-                ("reason", Reason(fault, isDown))],
+                ("reason", Reason(fault, isDown)), ("servers", first.StalledServers.Count > 0 ? Some(first.StalledServers) : null)],
             Suspects = [.. known.Where(cause => isDown ? Explains(cause, first, owners, view) : IsOn(cause, observers))
                 .Select(c => c.Key)],
         };
@@ -89,6 +91,9 @@ internal static class ServedRules
         ServedFault.ClosedPort => "closed-port",
         _ => null,
     };
+
+    private static bool UsesOnlyNat(ClusterView view, string? service) => view.Status.Topology.VirtualServices
+        .Any(one => one.Name == service && one.RealServers.All(server => server.Forwarding == ForwardingMethod.Masq));
 
     private static Sentence Remedy(ServedStatus status, ServedFault fault, List<string> owners, List<string> observers) => fault switch
     {

@@ -8,6 +8,7 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 internal static class VerdictRules
 {
     private const string NodeFault = "node-fault";
+    private const string StalledServer = "stalled-server";
 
     /// <summary>
     /// Among problems of one severity. What clients feel comes before a lost node, whose verdict says that they are served.
@@ -19,7 +20,8 @@ internal static class VerdictRules
         ProblemCode.NodeLost, NodeFault, ProblemCode.NoCoordinator, ProblemCode.ServiceDead, ProblemCode.GroupBlocked,
         ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NotServed, ProblemCode.NodePartitioned,
         ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
-        ProblemCode.GroupIncomplete, ProblemCode.PingLost, ProblemCode.AgentAway, ProblemCode.TableDrift, ProblemCode.ServerDown,
+        ProblemCode.GroupIncomplete, ProblemCode.PingLost, StalledServer, ProblemCode.AgentAway, ProblemCode.TableDrift,
+        ProblemCode.ServerDown,
         ProblemCode.StrayRoute, ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown,
         ProblemCode.CloneIncomplete, ProblemCode.PartlyServed, ProblemCode.LinkSilent, ProblemCode.RoutesDiffer,
         ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.DeliveryFailed,
@@ -103,6 +105,7 @@ internal static class VerdictRules
     {
         _ when problem.Data.ContainsKey("warning") => NodeFault,
         { Code: ProblemCode.PartlyServed } when problem.Data.GetValueOrDefault("reason") == StatusCheck.NoPing => StatusCheck.NoPing,
+        { Code: ProblemCode.PartlyServed } when problem.Data.ContainsKey("servers") => StalledServer,
         { Code: ProblemCode.GroupDown } when IsServedByUnheardPeer(view, problem) => ProblemCode.NotBalanced,
         { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked } when Unanswered(view, problem) is not null =>
             ProblemCode.AddressNowhere,
@@ -148,7 +151,8 @@ internal static class VerdictRules
             ProblemCode.NodePartitioned => (VerdictWord.Split, [nodes]),
             ProblemCode.NotServed when data.TryGetValue("reason", out var why) =>
                 (problem.Code, [("what", why == "stalls" ? subject : data["address"]), ("nodes", data["observers"]), ("reason", why)]),
-            ProblemCode.PartlyServed when data.TryGetValue("reason", out var why) => Degraded(why, ("what", subject), nodes),
+            ProblemCode.PartlyServed when data.TryGetValue("reason", out var why) =>
+                Degraded(why, ("what", data.GetValueOrDefault("servers", subject)), nodes),
             ProblemCode.NotServed =>
                 (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),
             ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),

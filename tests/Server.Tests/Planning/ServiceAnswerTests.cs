@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
@@ -60,6 +61,48 @@ public sealed class ServiceAnswerTests
 
         static ServiceReport Busy(ServiceReport row) =>
             row with { Destinations = [.. row.Destinations.Select(server => server with { ActiveConnections = 7 })] };
+    }
+
+    [Theory]
+    [InlineData(80, new[] { Web2 }, "http stop")]
+    [InlineData(80, new[] { Web1 }, "")]
+    [InlineData(80, new[] { Web1, Web2 }, "")]
+    [InlineData(443, new[] { Web2 }, "")]
+    public void Draining_the_last_server_whose_clients_do_not_stall_stops_the_service(int port, string[] stalled, string effects)
+    {
+        var traffic = stalled.Select(server => new TrafficReport("vip", "192.0.2.100", port) { RealServer = server, Stalls = true });
+        var status = Status(Http, owner: [], standby: []).With("lb1", report => report with { Traffic = [.. traffic] });
+        var withoutWeb1 = Http with { RealServers = [Http.RealServers[0] with { Drain = true }, Http.RealServers[1]] };
+
+        Assert.Equal(effects, Effects(status, With(withoutWeb1)));
+    }
+
+    [Theory]
+    [InlineData(new string[0], true)]
+    [InlineData(new[] { Web2 }, false)]
+    public void The_plan_of_a_move_names_a_faulty_server_that_the_next_director_could_not_test(string[] standby, bool isNamed)
+    {
+        var status = Status(Http, owner: [Web2], standby)
+            .With("lb1", report => report with { Checks = [report.Checks[0], report.Checks[1] with { FailsSelfTest = true }] });
+
+        var impacts = new Forecast(status, new(Sample, Sample), new(OperationKind.Standby, "lb1"), new()).Predict().Outlook.Impacts;
+
+        Assert.Equal(isNamed, impacts.Single(i => i.Subject == "http").Message.Contains($"Drain {Web2} first", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(ForwardingMethod.Masq, false, 1)]
+    [InlineData(ForwardingMethod.Masq, null, 1)]
+    [InlineData(ForwardingMethod.Masq, true, 0)]
+    [InlineData(ForwardingMethod.Gate, false, 0)]
+    public void A_plan_that_takes_conntrack_from_NAT_says_so(ForwardingMethod method, bool? conntrack, int notes)
+    {
+        var topology = With(Http with { RealServers = [Http.RealServers[0] with { Forwarding = method }] });
+
+        Assert.Equal(notes, ConntrackNotes.Of(Tracking(isOn: true), Tracking(conntrack)).Count());
+
+        ClusterTopology Tracking(bool? isOn) =>
+            topology with { Groups = [Sample.Groups[0] with { Resources = [new DirectorResource { Name = "table", Conntrack = isOn }] }] };
     }
 
     [Fact]

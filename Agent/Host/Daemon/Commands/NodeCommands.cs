@@ -32,7 +32,8 @@ internal sealed class NodeCommands(
     public CommandResult RunCheckForMember(AgentCommand command) =>
         CheckNow.RunAsync(memory.Topology, command, time, longestMs: 3_000).GetAwaiter().GetResult();
 
-    public Task<CommandResult> SelfTestAsync(AgentCommand command) => director.SelfTestAsync(command.Service, command.Target);
+    public Task<CommandResult> SelfTestAsync(AgentCommand command) =>
+        director.SelfTestAsync(command.Service, command.Target, health.Traffic);
 
     public CommandResult Cleanup(AgentCommand command)
     {
