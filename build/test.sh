@@ -57,8 +57,8 @@ run_suite() { # project, filter
   if [ "$suite" = standard ]; then
     stage_of "$results" "tests" run_standard
   else
-    stage_of "$results" "the released agent and static checks" release_and_check
-    stage_of "$results" "packages, computing tests and the IPVS lab" run_computing
+    stage_of "$results" "the released agent, static checks and computing tests" run_computing
+    stage_of "$results" "packages and the IPVS lab" package_beside_lab
     stage_of "$results" "tests with real agents and servers" run_real
     stage_of "$results" "tests with a browser, and guides" run_with_browser
     if is_chosen "$guests"; then stage_of "$results" "packages and guests" run_guests; fi
@@ -74,7 +74,7 @@ run_suite() { # project, filter
 describe_full_suite() {
   cat <<'TEXT'
 
-"./portal test all" (as root, about half an hour) adds analyzers and linters, the released programs and packages, a browser, real IPVS,
+"./portal test all" (as root, about 45 minutes) adds analyzers and linters, the released programs and packages, a browser, real IPVS,
 more faults with real agents, and comparisons with keepalived, ldirectord and Pacemaker. It installs these into a cache, not on the host.
 
 TEXT
@@ -160,31 +160,31 @@ run_standard() {
 }
 
 # The native compiler often uses only one core, and the checks take the other.
-release_and_check() {
+run_computing() {
   local checks debian
   { ! is_chosen Journey.Tests || build/guide prepare; } & # now, because it mostly waits for downloads
   debian=$!
   if is_chosen EndToEnd.Tests; then build_programs; fi # now, so that its "up" does not compile beside running agents
-  if ((whole)) && [ "$suite" != soak ]; then static_checks; fi &
+  (
+    if ((whole)) && [ "$suite" != soak ]; then static_checks; fi
+    run_lane "${computing[@]}"
+  ) &
   checks=$!
   if needs_released_agent; then publish_agent; fi
   wait "$checks"
   wait "$debian"
 }
 
-# The lab runs one test at a time, on one core, and often waits. Work without deadlines fills the rest of the machine.
-run_computing() {
-  local in_lab beside
+# The lab runs one test at a time, on one core, and often waits. The compilers have no deadlines, so they take the rest.
+package_beside_lab() {
+  local in_lab
   run_lane Lab &
   in_lab=$!
-  run_lane "${computing[@]}" &
-  beside=$!
   if is_chosen Journey.Tests; then
     (package --arch "$host_arch")
     # The tests start the CLI hundreds of times, and the released one starts in a fraction of the time.
     export CLUSTERPORTAL_CLI=$release/cli-$host_arch/clusterportal
   fi
-  wait "$beside"
   wait "$in_lab"
 }
 
