@@ -166,6 +166,10 @@ class Story:
         ends = [subprocess.run(self.on(node, *line.split()), capture_output=True, env=ENVIRONMENT) for line in ("status", "move vip")]
         return ends[0].returncode == 0 and b"does not report" not in ends[1].stderr
 
+    def await_field(self, name, read):
+        """Some fields of a status are computed in the background. A recording does not wait, because an old release may lack them."""
+        until(lambda: self.lab.options.record or name in (read() or {}))
+
     def agree(self, reports, owner):
         return (all(report and len(report["membership"]["viewMembers"]) == len(reports) for report in reports)
                 and len({report["revisionNumber"] for report in reports}) == 1

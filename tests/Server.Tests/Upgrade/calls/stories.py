@@ -72,6 +72,7 @@ def pair(s):
     join(s)
     s.settle("a")
     s.agent("a", "status", shows=["vip", VIP])
+    s.await_field("routes", lambda: s.report("b"))
     s.agent("b", "status --json")
     change(s, "a", "rollback # no earlier revision")
     exported = s.agent("a", "export", shows=["^name: a$", "^groups:"])
@@ -209,6 +210,8 @@ def running(s):
     s.rest("POST ~/actions/standby # an unknown node", {"node": "z"})
     until(lambda: s.answers("a"))
     s.agent("a", "status")
+    s.send("GET ~/readiness")  # on a busy machine, the check in the background may be minutes away
+    s.await_field("readiness", lambda: s.send("GET ~/status")[1])
     for line, owner in (
             ("status -o json", "a"), ("edit --remove /virtualServices/http/realServers/web22 --allow none", "a"), ("rollback 1", "a"),
             ("stop vip --allow interruption", "a"), ("standby a --allow none", "a"), ("standby a", "b"),
