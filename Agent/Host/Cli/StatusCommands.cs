@@ -110,7 +110,8 @@ internal static class StatusCommands
         if (ControlPaths.IsForbidden(state))
         {
             var summary = SummarySocket.Read(state);
-            var text = format != "table" ? Format(JsonNode.Parse(summary.Json)!) : wantsJson ? summary.Json : summary.Text;
+            var asSent = wantsJson ? summary.Json : summary.Text;
+            var text = format == "table" ? asSent : Format(JsonNode.Parse(summary.Json)!);
             return new(Ok: true, text) { Healthy = summary.Healthy, Provisional = summary.Provisional };
         }
 
