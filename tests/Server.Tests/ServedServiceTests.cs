@@ -58,7 +58,8 @@ public sealed class ServedServiceTests
         TrafficReport[] traffic = [Port with { Completes = true }, Port with { Stalls = true, RealServer = Web2 }];
         var verdict = Directing(traffic, down: "192.0.2.21:80").Verdict;
         Assert.Equal("stalls", verdict.Data["reason"]);
-        Assert.Equal($"second ({Web2})", verdict.Data["what"]);
+        Assert.Equal($"second ({Web2})", verdict.Data["servers"]);
+        Assert.Equal("http", verdict.Data["what"]);
     }
 
     [Fact]

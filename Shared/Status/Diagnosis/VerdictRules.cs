@@ -151,8 +151,9 @@ internal static class VerdictRules
             ProblemCode.NodePartitioned => (VerdictWord.Split, [nodes]),
             ProblemCode.NotServed when data.TryGetValue("reason", out var why) =>
                 (problem.Code, [("what", why == "stalls" ? subject : data["address"]), ("nodes", data["observers"]), ("reason", why)]),
-            ProblemCode.PartlyServed when data.TryGetValue("reason", out var why) =>
-                Degraded(why, ("what", data.GetValueOrDefault("servers", subject)), nodes),
+            ProblemCode.PartlyServed when data.TryGetValue("servers", out var servers) =>
+                Degraded("stalls", ("what", subject), nodes, ("servers", servers), ("variant", StalledServer)),
+            ProblemCode.PartlyServed when data.TryGetValue("reason", out var why) => Degraded(why, ("what", subject), nodes),
             ProblemCode.NotServed =>
                 (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),
             ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),
