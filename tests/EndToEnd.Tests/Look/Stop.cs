@@ -14,7 +14,6 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("overview-past", "/?at=2026-11-21T14:03:48Z"),
         new("map", Pair + "map"),
         new("map-split", "/clusters/split/map"),
-        new("map-new", "/clusters/fresh/map", page => page.Locator(".enrol button").First.ClickAsync()),
         new("map-large", "/clusters/large/map"),
         new("map-pair", "/clusters/pair/map"),
         new("map-database", "/clusters/database/map"),
@@ -44,23 +43,8 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("operations", Pair + "operations"),
         new("what-if", Pair + "what-if", page => page.Locator(".matrix button").First.ClickAsync()),
         new("drill", Pair + "what-if", page => page.Locator("main section:has(#drill) button").First.ClickAsync()),
-        new("topology", Pair + "topology", ChooseNodeAsync),
-        new("topology-many", "/clusters/shops/topology", ChooseServiceAsync),
-        new("topology-plan", Pair + "topology", PlanAsync),
-        new("yaml", Pair + "topology", TypeYamlAsync),
-        new("settings", Pair + "settings"),
-        new("alerting", Pair + "alerting"),
-        new("alerts", "/alerts"),
-        new("revisions", Pair + "revisions"),
-        new("revision", Pair + "revisions/11", page => page.Locator("#document + .actions button").Last.ClickAsync()),
         new("standby", "/clusters/split/nodes/lvs-master", page => page.Locator("main header .actions button").First.ClickAsync()),
-        new("add-server", Pair + "services/http", page => OpenDialogAsync(page, plan: true)),
-        new("add-resource", Pair + "groups", page => OpenDialogAsync(page, plan: false)),
-        new("edit-node", Pair + "map", page => PressAsync(page, "#nodes", 2, ".part")),
-        new("stop-group", Pair + "map", page => PressAsync(page, ".path", 3, ".cli")),
-        new("new", "/new"),
         new("troubleshooting", "/help/troubleshooting/duplicate-address"),
-        new("import", "/import"),
         new("access", "/access"),
         new("access-edit", "/access", page => page.Locator("section:has(#users) td button").First.ClickAsync()),
         new("password", "/password?result=wrong"),
@@ -73,6 +57,8 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("manual-commands", "/manual/cli"),
         new("manual-images", "/manual/dashboard"),
         new("not-found", "/clusters/nowhere/map"),
+        .. EditingStops.All,
+        .. SetupStops.All,
     ];
 
     /// <summary>With the keyboard alone.</summary>
@@ -88,33 +74,10 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         await Assertions.Expect(page.GetByRole(AriaRole.Searchbox)).ToBeFocusedAsync();
     }
 
-    private static async Task PressAsync(IPage page, string panel, int fromLast, string awaited)
-    {
-        await page.Locator(panel + " .more").First.ClickAsync();
-        await page.Locator($":popover-open button:nth-last-child({fromLast})").ClickAsync();
-        await page.Locator("dialog[open] " + awaited).First.WaitForAsync();
-    }
-
-    private static async Task OpenDialogAsync(IPage page, bool plan)
-    {
-        await page.Locator("button.add").First.ClickAsync();
-        await page.Locator("dialog[open] .part").First.WaitForAsync();
-        if (!plan)
-            return;
-        await page.Locator("dialog[open] button.primary").ClickAsync();
-        await page.Locator("#plan").WaitForAsync();
-    }
-
     private static async Task CompareAsync(IPage page)
     {
         await page.Locator("section header select").SelectOptionAsync(new SelectOptionValue { Index = 2 });
         await page.Locator("#compare").WaitForAsync();
-    }
-
-    private static async Task ChooseNodeAsync(IPage page)
-    {
-        await page.Locator(".outline .list button").First.ClickAsync();
-        await page.Locator(".editor h3").WaitForAsync();
     }
 
     /// <summary>By the menu, which a phone folds away again on the next page; then it is left open.</summary>
@@ -140,30 +103,5 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         }
 
         throw new TimeoutException("j does not walk to row 60");
-    }
-
-    private static async Task ChooseServiceAsync(IPage page)
-    {
-        await page.Locator(".outline input").FillAsync("shop-42");
-        await page.Locator(".outline .list button", new() { HasText = "shop-421" }).ClickAsync();
-        await page.Locator(".editor h3").WaitForAsync();
-    }
-
-    private static async Task TypeYamlAsync(IPage page)
-    {
-        await page.Locator("main [role=group] button[aria-pressed]").Last.ClickAsync();
-        await page.Locator(".cm-line", new() { HasText = "name: web-pair" }).ClickAsync();
-        await page.Keyboard.PressAsync("End");
-        await page.Keyboard.TypeAsync("\nsafety: quick");
-        await page.Locator(".cm-lintRange-error", new() { HasText = "quick" }).WaitForAsync();
-    }
-
-    private static async Task PlanAsync(IPage page)
-    {
-        await ChooseNodeAsync(page);
-        await page.Locator(".editor input.num").First.FillAsync("210");
-        await page.Locator(".editor input.num").First.BlurAsync();
-        await page.Locator(".unsaved button.primary").ClickAsync();
-        await page.Locator("#plan").WaitForAsync();
     }
 }
