@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
@@ -34,6 +35,10 @@ public sealed partial class ConfirmDialog
     [Parameter]
     public bool Blocked { get; set; }
 
+    /// <summary>Says what is needed, in place of the general sentence.</summary>
+    [Parameter]
+    public string? BlockedWhy { get; set; }
+
     /// <summary>The equivalent command line. It is asked for only while the dialog is open.</summary>
     [Parameter]
     public Func<string?>? Command { get; set; }
@@ -46,6 +51,19 @@ public sealed partial class ConfirmDialog
 
     [Inject]
     private IJSRuntime Script { get; set; } = null!;
+
+    /// <summary>Why the button is disabled; empty if it is not.</summary>
+    private string Obstacle
+    {
+        get
+        {
+            if (_busy)
+                return L.Say("Task_Applying");
+            if (Blocked)
+                return string.IsNullOrEmpty(BlockedWhy) ? L.Say("Confirm_Blocked") : BlockedWhy;
+            return Typed is not null && _typed.Trim() != Typed ? L.Say("Confirm_TypeFirst") : "";
+        }
+    }
 
     public void Show()
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Client.Components.Editing;
+using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -10,15 +11,18 @@ namespace ClusterPortal.Client.Pages;
 /// <summary>One revision: its document, what it changed, and the way back to it.</summary>
 public sealed partial class RevisionPage
 {
-    private static readonly IReadOnlyList<string> Formats = ["json", "yaml", "heartbeat", "ldirectord", "keepalived", "ipvsadm"];
+    /// <summary>The tab that shows the topology in colour. The others export it.</summary>
+    private const string Reading = "view";
+
+    private static readonly IReadOnlyList<string> Formats = [Reading, "json", "yaml", "heartbeat", "ldirectord", "keepalived", "ipvsadm"];
 
     private RollbackDialog? _dialog;
     private IReadOnlyList<RevisionInfo> _revisions = [];
     private IReadOnlyList<TopologyChange> _changes = [];
     private IReadOnlyList<ExportedFile> _files = [];
     private PortalError? _error;
-    private string? _document;
-    private string _format = "json";
+    private TopologyDraft? _document;
+    private string _format = Reading;
     private long _from;
     private long _shown;
 
@@ -39,17 +43,27 @@ public sealed partial class RevisionPage
             return;
         _shown = Number;
         _revisions = await Portal.Revisions(Cluster);
-        _document = await Portal.Revision(Cluster, Number) is { } topology ? CanonicalJson.WriteIndented(topology) : null;
+        _document = await Portal.Revision(Cluster, Number) is { } topology
+            ? new TopologyDraft(new TopologyDocument(CanonicalJson.WriteIndented(topology), ETag: "", Number))
+            : null;
         if (_document is null)
             return;
-        (_format, _files) = ("json", [new ExportedFile("topology.json", _document)]);
+        _format = Reading;
         _from = Previous;
         _changes = await Portal.Diff(Cluster, _from, Number);
     }
 
+    private string NameOf(string format) => format == Reading ? L.Say("Topology_View") : format;
+
     /// <summary>Secrets and heartbeat keys are placeholders in every form.</summary>
     private async Task ExportAsync(string format)
     {
+        if (format == Reading)
+        {
+            _format = format;
+            return;
+        }
+
         var answer = await Portal.Export(Cluster, format, Number);
         _error = answer.Error;
         if (answer.Value is { } files)

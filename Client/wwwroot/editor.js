@@ -6,7 +6,7 @@ import {
 
 const fromPortal = Annotation.define();
 
-export function create(parent, portal, { readOnly, label, longest }) {
+export function create(parent, portal, { readOnly, label, longest, firstLine }) {
   const complete = async context => {
     const word = context.matchBefore(/\w[\w-]*/);
     if (!word && !context.explicit) return null;
@@ -30,10 +30,16 @@ export function create(parent, portal, { readOnly, label, longest }) {
       }),
     ],
   });
+  let isOpening = true;
   return {
     show(text, problems) {
       if (text != null) view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: text }, annotations: fromPortal.of(true) });
       const { doc } = view.state;
+      if (isOpening && firstLine > 1) {
+        const { from } = doc.line(Math.min(firstLine, doc.lines));
+        view.dispatch({ selection: { anchor: from }, effects: EditorView.scrollIntoView(from, { y: 'start' }) });
+      }
+      isOpening = false;
       view.dispatch(setDiagnostics(view.state, problems.map(({ line, severity, message }) => {
         const { to, text } = doc.line(Math.min(line, doc.lines));
         return { from: to - text.trimStart().length, to, severity, message };

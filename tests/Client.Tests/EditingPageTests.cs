@@ -20,9 +20,8 @@ public sealed class EditingPageTests : Circuit
     private IRenderedComponent<TopologyPage> Planned(string text)
     {
         var page = Page();
-        page.FindAll("[role=group] button[aria-pressed]")[1].Click();
         page.Type(text);
-        page.Find(".unsaved button.primary").Click();
+        page.Find(".unsaved button.preview").Click();
         return page;
     }
 
@@ -31,7 +30,6 @@ public sealed class EditingPageTests : Circuit
     {
         var page = Planned(Other);
         Assert.Contains("node", page.Find("th[title='/nodes/web1/priority']").TextContent);
-        Assert.True(page.Find(".actions.end button.primary").HasAttribute("disabled"));
         page.Find(".reason input").Input("more for web1");
         page.Find(".actions.end button.primary").Click();
         Assert.Equal(["plan web-pair", $"apply web-pair \"12\" more for web1 {YamlDocument.Read(Other).Json}"], Portal.Calls);
@@ -41,6 +39,15 @@ public sealed class EditingPageTests : Circuit
         Portal.Push(Portal.Status! with { Version = 9, Operations = [Portal.LastApply! with { State = OperationState.Done }] });
         page.WaitForAssertion(() => Assert.Contains("Revision 13 has been rolled out", page.Markup));
         Assert.DoesNotContain("is being rolled out", page.Markup);
+    }
+
+    [Fact]
+    public void No_reason_has_to_be_typed()
+    {
+        var apply = Planned(Other).Find(".actions.end button.primary");
+        Assert.False(apply.HasAttribute("disabled"));
+        apply.Click();
+        Assert.StartsWith("apply web-pair \"12\" Edit the topology {", Portal.Calls[^1]);
     }
 
     [Fact]
@@ -81,22 +88,12 @@ public sealed class EditingPageTests : Circuit
     }
 
     [Fact]
-    public void A_field_of_the_form_changes_the_document()
-    {
-        var page = Page();
-        page.FindAll(".outline .list button").First(b => b.TextContent == "web1").Click();
-        page.FindAll(".part label.field").First(l => l.TextContent.StartsWith("priority", StringComparison.Ordinal)).QuerySelector("input")!.Change("60");
-        page.FindAll("[role=group] button[aria-pressed]")[1].Click();
-        Assert.Equal(60, CanonicalJson.Read(Yaml.ToJson(page.Editor().Draft.Yaml.Text)).Nodes.Single(n => n.Name == "web1").Priority);
-    }
-
-    [Fact]
     public void A_syntax_error_is_shown_at_its_line_and_cannot_be_planned()
     {
         var page = Planned("name: web-pair");
         page.Type("name: web-pair\nnodes:\n  - name: a\n   priority: 1\n");
         Assert.Equal("Line 4", page.Find(".yaml ~ .problems .state").TextContent);
-        Assert.True(page.Find(".unsaved button.primary").HasAttribute("disabled"));
+        Assert.True(page.Find(".unsaved button.preview").HasAttribute("disabled"));
     }
 
     [Fact]
@@ -104,7 +101,6 @@ public sealed class EditingPageTests : Circuit
     {
         Portal.User = new PortalUser("li", Roles.Viewer);
         var page = Page();
-        page.FindAll("[role=group] button[aria-pressed]")[1].Click();
         Assert.True(page.Editor().ReadOnly);
         page.Type("name: other");
         Assert.Empty(page.FindAll(".unsaved"));

@@ -24,15 +24,14 @@ public sealed class PlanReviewTests : Circuit
     {
         Portal.PlanToGive = Stopping with { Refusal = "The voters have just changed." };
         var page = Render<TopologyPage>(p => p.Add(t => t.Cluster, "web-pair"));
-        page.FindAll("[role=group] button[aria-pressed]")[1].Click();
         page.Type("""{ "name": "web-pair" }""");
-        page.Find(".unsaved button.primary").Click();
+        page.Find(".unsaved button.preview").Click();
         page.Find(".reason input").Input("tidy up");
         Assert.Contains("The voters have just changed.", page.Find(".refusal").TextContent, StringComparison.Ordinal);
         Assert.Contains("An old warning.", page.Find("details.standing").TextContent, StringComparison.Ordinal);
-        Assert.Contains("A new warning.", page.Find("section > ul.problems").TextContent, StringComparison.Ordinal);
+        Assert.Contains("A new warning.", page.Find(".impacts ul.problems").TextContent, StringComparison.Ordinal);
         page.Find(".consent input").Change(value: true);
-        page.Find(".unsaved button.primary").Click();
+        page.Find(".unsaved button.preview").Click();
         Accept(page, ".actions.end button.primary");
         Assert.StartsWith("apply", Portal.Calls[^1], StringComparison.Ordinal);
     }

@@ -22,14 +22,14 @@ public sealed class YamlEditorTests
     }
 
     [Fact]
-    public void Typed_comments_stay_until_the_form_changes_the_draft()
+    public void Typed_comments_stay_until_the_draft_changes_otherwise()
     {
         var draft = new TopologyDraft(new TopologyDocument(CanonicalJson.WriteIndented(new ClusterTopology { Name = "a" }), "\"1\"", 1))
         {
             Yaml = YamlDocument.Read("name: a # mine"),
         };
         Assert.Equal((false, "name: a # mine"), (draft.Dirty, draft.Yaml.Text));
-        draft.Text = DocumentEditor.With(draft.Text, "/description", "*** 网站");
+        draft.Text = CanonicalJson.WriteIndented(new ClusterTopology { Name = "a", Description = "*** 网站" });
         Assert.Equal("*** 网站", CanonicalJson.Read(Yaml.ToJson(draft.Yaml.Text)).Description);
     }
 
@@ -59,6 +59,13 @@ public sealed class YamlEditorTests
         Assert.Contains(offered, labels);
         Assert.DoesNotContain(notOffered, labels);
     }
+
+    [Theory]
+    [InlineData("nodes/b", 4)]
+    [InlineData("safety", 5)]
+    [InlineData("nothing/here", 1)]
+    public void A_link_to_a_part_leads_to_its_line(string part, int line) =>
+        Assert.Equal(line, YamlDocument.Read("name: c\nnodes:\n- name: a\n- name: b\nsafety: fast").LineOf(part));
 
     private static string Folder([CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "examples");
 }

@@ -21,7 +21,6 @@ public sealed class DraftBrowserTests
 
         await browser.OpenAsync(Topology);
         await page.EvaluateAsync("localStorage.setItem('draft:web-pair', 'left by 0.2.0')");
-        await page.Locator("main [role=group] button[aria-pressed]").Last.ClickAsync();
         var editor = page.Locator(".cm-content");
         await Assertions.Expect(editor).ToContainTextAsync("name: web-pair");
         await editor.FillAsync("name: web-pair\nsafty: fast");

@@ -1,6 +1,8 @@
 using ClusterPortal.Client.Model.Editing;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
 
 namespace ClusterPortal.Client.Components.Editing;
 
@@ -8,6 +10,7 @@ namespace ClusterPortal.Client.Components.Editing;
 public sealed partial class ChangePanel
 {
     private PlanReview? _review;
+    private PlanReview? _revealed;
     private ClusterOperation? _applied;
     private PortalError? _error;
     private string? _planned;
@@ -20,8 +23,38 @@ public sealed partial class ChangePanel
     [Parameter, EditorRequired]
     public TopologyDraft Draft { get; set; } = null!;
 
-    private bool MayApply =>
-        !_busy && Draft.Theirs is null && !string.IsNullOrWhiteSpace(Draft.Why) && _planned == Draft.Text && _review?.MayProceed == true;
+    [Inject]
+    private IJSRuntime Script { get; set; } = null!;
+
+    private bool IsPlanned => _review is not null && _planned == Draft.Text;
+
+    private bool MayApply => !_busy && Draft.Theirs is null && IsPlanned && _review!.MayProceed;
+
+    private string Why => string.IsNullOrWhiteSpace(Draft.Why) ? L.Say("Topology_UsualWhy") : Draft.Why.Trim();
+
+    private string DraftNote => Draft switch
+    {
+        { Theirs: not null } => "Change_ConflictFirst",
+        { HasSyntaxError: true } => "Change_SyntaxFirst",
+        _ => _busy ? "Task_Applying" : "Change_Kept",
+    };
+
+    private string ApplyNote => this switch
+    {
+        { Draft.Theirs: not null } => "Change_ConflictFirst",
+        { IsPlanned: false } => "Plan_Old",
+        { _review.MayProceed: false } => "Task_Consent",
+        _ => "Topology_Trial",
+    };
+
+    /// <summary>A new plan appears below the editor, which may be out of view.</summary>
+    protected override async Task OnAfterRenderAsync(bool firstRender)
+    {
+        if (_review is null || _review == _revealed)
+            return;
+        _revealed = _review;
+        await Script.InvokeVoidAsync("clusterPortal.reveal", "plan");
+    }
 
     /// <summary>As the newest snapshot has it. The last state is kept, because a snapshot lists only the latest operations.</summary>
     private ClusterOperation? Rollout() => _applied = Page.Status?.Operations.FirstOrDefault(o => o.Id == _applied?.Id) ?? _applied;
@@ -35,7 +68,7 @@ public sealed partial class ChangePanel
 
     private Task ApplyAsync() => Busy(async () =>
     {
-        var answer = await Page.Portal.Apply(Page.Cluster, Draft.Text, Draft.Base.ETag, Draft.Why.Trim(), _review!.Consent);
+        var answer = await Page.Portal.Apply(Page.Cluster, Draft.Text, Draft.Base.ETag, Why, _review!.Consent);
         if (answer.Error?.Code == Codes.ImpactNotAllowed)
             _review = PlanReview.Of(await Page.Portal.Plan(Page.Cluster, Draft.Text));
         if (answer.Error is { Code: "precondition-failed" })

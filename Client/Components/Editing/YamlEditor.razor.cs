@@ -23,6 +23,10 @@ public sealed partial class YamlEditor : IAsyncDisposable
     [Parameter]
     public bool ReadOnly { get; set; }
 
+    /// <summary>Where the editor opens, such as <c>nodes/web1</c>.</summary>
+    [Parameter]
+    public string Part { get; set; } = "";
+
     [Parameter]
     public EventCallback Typed { get; set; }
 
@@ -46,7 +50,8 @@ public sealed partial class YamlEditor : IAsyncDisposable
     public Task LeaveAsync() => Left.InvokeAsync();
 
     [JSInvokable]
-    public IReadOnlyList<Completion> Complete(int offset) => YamlCompletion.At(Draft.Yaml.Text, offset);
+    public IReadOnlyList<Completion> Complete(int offset) =>
+        [.. YamlCompletion.At(Draft.Yaml.Text, offset).Select(one => one with { Info = one.Info is null ? null : T[one.Info].Value })];
 
     public async ValueTask DisposeAsync()
     {
@@ -91,7 +96,8 @@ public sealed partial class YamlEditor : IAsyncDisposable
     private async Task<IJSObjectReference> CreateAsync()
     {
         await using var module = await Script.InvokeAsync<IJSObjectReference>("import", "./_content/ClusterPortal.Client/editor.js");
-        var options = new { ReadOnly, Label = L.Say("Topology_Editor"), Longest = DocumentEditor.MaxTyped };
+        var line = Part.Length > 0 ? Draft.Yaml.LineOf(Part) : 1;
+        var options = new { ReadOnly, FirstLine = line, Label = L.Say("Topology_Editor"), Longest = DocumentEditor.MaxTyped };
         return await module.InvokeAsync<IJSObjectReference>("create", _element, _self = DotNetObjectReference.Create(this), options);
     }
 }

@@ -5,11 +5,13 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Editing;
 
-/// <summary>Changes single values of a topology's text by JSON pointer (RFC 6901). The answer is canonical, so that form and text agree.</summary>
+/// <summary>Changes single values of a topology's JSON by pointer (RFC 6901).</summary>
 public static class DocumentEditor
 {
-    /// <summary>Longer texts are edited by form alone: a browser sends the whole text with each key.</summary>
+    /// <summary>Longer texts are edited in pieces: a browser sends the whole text with each key.</summary>
     public const int MaxTyped = 200_000;
+
+    public static JsonObject Of(ClusterTopology topology) => Read(CanonicalJson.Write(topology))!;
 
     /// <summary>Null: this is no JSON object.</summary>
     public static JsonObject? Read(string text)
@@ -37,14 +39,7 @@ public static class DocumentEditor
     public static string? Named(JsonNode? root, string list, string name) =>
         At(root, list) is JsonArray entries && TopologyDiff.Keys(entries).IndexOf(name) is >= 0 and var i ? JsonPointer.Append(list, i) : null;
 
-    /// <summary>The text with that value there, <c>-</c> being the place after a list's last entry; null takes the value away.</summary>
-    public static string With(string text, string pointer, JsonNode? value)
-    {
-        var root = Read(text);
-        return Set(root, pointer, value) ? Text(root!) : text;
-    }
-
-    /// <summary>Does the same in place. False if the pointer leads nowhere.</summary>
+    /// <summary>Sets a value, or removes it for null. <c>-</c> is the end of a list. False if the pointer leads nowhere.</summary>
     public static bool Set(JsonObject? root, string pointer, JsonNode? value)
     {
         var cut = pointer.LastIndexOf('/');

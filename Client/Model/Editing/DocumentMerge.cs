@@ -17,6 +17,18 @@ public sealed class DocumentMerge
         return new Merged(DocumentEditor.Text(merge.Objects("", s, m, t)), merge._contradictions);
     }
 
+    /// <summary>Gives their object the changes from <paramref name="start"/> to <paramref name="mine"/>, in place.</summary>
+    public static void Into(JsonObject theirs, JsonObject start, JsonObject mine)
+    {
+        var merge = new DocumentMerge();
+        var names = start.Concat(mine).Select(field => field.Key).Distinct(StringComparer.Ordinal);
+        foreach (var name in names.Where(name => !JsonNode.DeepEquals(start[name], mine[name])))
+        {
+            var place = JsonPointer.Append("", name);
+            DocumentEditor.Set(theirs, place, merge.Values(place, start[name], mine[name], theirs[name]));
+        }
+    }
+
     private JsonObject Objects(string pointer, JsonObject start, JsonObject mine, JsonObject theirs)
     {
         var joined = new JsonObject();

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace ClusterPortal.Client.Model.Editing;
 
-/// <summary>One property of the document, as a form shows it.</summary>
+/// <summary>One property of the document, as the schema describes it.</summary>
 /// <param name="Help">What it means, in the model's English; null: its name says it.</param>
 /// <param name="Required">The document is refused without it.</param>
 /// <param name="Optional">It may be left out, and then means something else than any value.</param>
@@ -13,9 +13,6 @@ public sealed partial record FormField(string Name, FieldKind Kind, string? Help
 {
     /// <summary><c>startTimeoutMs</c> as "start timeout (ms)".</summary>
     public string Label { get; } = LabelOf(Name);
-
-    /// <summary>Of names with values: the values are whole numbers.</summary>
-    public bool HoldsNumbers { get; init; }
 
     public static string LabelOf(string name)
     {

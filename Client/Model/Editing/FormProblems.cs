@@ -34,22 +34,4 @@ public sealed class FormProblems
     /// <summary>At the pointer or inside its value.</summary>
     public IReadOnlyList<ValidationProblem> Under(string pointer) =>
         [.. _errors.Where(p => (p.Pointer + "/").StartsWith(pointer + "/", StringComparison.Ordinal))];
-
-    /// <summary>Those inside the document's copy of an entry, with pointers that start at the entry.</summary>
-    public FormProblems Within(JsonObject entry)
-    {
-        var place = _errors.SelectMany(p => Parents(p.Pointer))
-            .FirstOrDefault(pointer => DocumentEditor.At(Root, pointer) is JsonObject part && IsCopy(part, entry));
-        return place is null ? None : new(entry, [.. Under(place).Select(p => p with { Pointer = p.Pointer[place.Length..] })]);
-    }
-
-    private static IEnumerable<string> Parents(string pointer)
-    {
-        for (; pointer.StartsWith('/'); pointer = pointer[..pointer.LastIndexOf('/')])
-            yield return pointer;
-    }
-
-    /// <summary>The canonical copy has gained defaults, and may have lost a switch that is off.</summary>
-    private static bool IsCopy(JsonObject part, JsonObject entry) => entry.Where(field => field.Value is JsonValue)
-        .All(field => (part[field.Key]?.ToString() ?? "false") == field.Value!.ToString());
 }

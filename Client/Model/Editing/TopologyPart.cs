@@ -10,11 +10,6 @@ namespace ClusterPortal.Client.Model.Editing;
 /// <param name="Owner">The group of a resource, or the service of a real server.</param>
 public sealed record TopologyPart(string List, string Name, TopologyPart? Owner = null)
 {
-    private static readonly JsonObject ServiceSchema = WithoutServers(FormSchema.Entry("virtualServices").DeepClone().AsObject());
-
-    public JsonObject Schema =>
-        List == "virtualServices" ? ServiceSchema : Owner is null ? FormSchema.Entry(List) : FormSchema.Entry(Owner.List, List);
-
     public static TopologyPart Node(string name) => new("nodes", name);
 
     public static TopologyPart Group(string name) => new("groups", name);
@@ -25,41 +20,43 @@ public sealed record TopologyPart(string List, string Name, TopologyPart? Owner 
 
     public static TopologyPart Server(string service, string remote) => new("realServers", remote, Service(service));
 
-    /// <summary>Its object in the topology's JSON. Null, here and below, if the topology has no such part.</summary>
-    public JsonObject? In(ClusterTopology topology)
+    /// <summary>Its object in the topology's JSON.</summary>
+    /// <exception cref="KeyNotFoundException">The topology has no such part.</exception>
+    public JsonObject In(JsonObject document) => Find(document) ?? throw new KeyNotFoundException($"{List} has no {Name}.");
+
+    public JsonObject In(ClusterTopology topology) => In(DocumentEditor.Of(topology));
+
+    /// <summary>The document with one field of the part set. Null if the topology has no such part.</summary>
+    public string? With(ClusterTopology topology, string field, JsonNode value)
     {
-        var owner = Owner is null ? DocumentEditor.Read(CanonicalJson.Write(topology)) : Owner.In(topology);
-        return (owner?[List] as JsonArray)?.OfType<JsonObject>().FirstOrDefault(entry => Name == NameOf(entry));
-
-        string? NameOf(JsonObject entry) => List != "realServers" ? (string?)entry["name"]
-            : ServiceRows.Endpoint((string)entry["address"]!, (int?)entry["port"] is > 0 and var port ? port : (int?)owner!["port"] ?? 0);
-    }
-
-    /// <summary>The document with one field of the part set.</summary>
-    public string? With(ClusterTopology topology, string field, JsonNode value) => Edited(topology, [], new() { [field] = value });
-
-    /// <summary>The document with the fields that the user has changed. What others have changed in other fields stays.</summary>
-    public string? Edited(ClusterTopology topology, JsonObject opened, JsonObject typed)
-    {
-        if (In(topology) is not { } part)
+        var document = DocumentEditor.Of(topology);
+        if (Find(document) is not { } part)
             return null;
-        foreach (var (field, _) in opened.Concat(typed).Where(field => !JsonNode.DeepEquals(opened[field.Key], typed[field.Key])))
-            DocumentEditor.Set(part, JsonPointer.Append("", field), typed[field]?.DeepClone());
-        return DocumentEditor.Text(part.Root.AsObject());
+        part[field] = value;
+        return DocumentEditor.Text(document);
     }
 
-    public string? RemovedFrom(ClusterTopology topology)
+    public void RemoveFrom(JsonObject document)
     {
-        if (In(List == "nodes" ? NodeMentions.Without(topology, Name) : topology) is not { Parent: JsonArray list } part)
-            return null;
-        list.Remove(part);
-        return DocumentEditor.Text(list.Root.AsObject());
+        var part = In(document);
+        part.Parent!.AsArray().Remove(part);
+        if (List != "nodes")
+            return;
+        var rest = CanonicalJson.Read(document.ToJsonString());
+        DocumentMerge.Into(document, DocumentEditor.Of(rest), DocumentEditor.Of(NodeMentions.Without(rest, Name)));
     }
 
-    /// <summary>A service may have thousands of real servers, and each has its own button.</summary>
-    private static JsonObject WithoutServers(JsonObject schema)
+    private JsonObject? Find(JsonObject document)
     {
-        schema["properties"]!.AsObject().Remove("realServers");
-        return schema;
+        var owner = Owner is null ? document : Owner.Find(document);
+        return (owner?[List] as JsonArray)?.OfType<JsonObject>().FirstOrDefault(entry => Name == NameOf(entry, owner!));
+    }
+
+    private string? NameOf(JsonObject entry, JsonObject owner)
+    {
+        if (List != "realServers")
+            return (string?)entry["name"];
+        var ownPort = (int)entry["port"]!;
+        return ServiceRows.Endpoint((string)entry["address"]!, ownPort > 0 ? ownPort : (int)owner["port"]!);
     }
 }

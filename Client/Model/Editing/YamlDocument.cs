@@ -39,6 +39,17 @@ public sealed record YamlDocument(string Text, string Json, IReadOnlyList<(int L
         return new(text, topology is null ? json : CanonicalJson.WriteIndented(topology), [.. lines.Zip(problems)]);
     }
 
+    /// <summary>The line of a section such as <c>quorum</c> or an entry such as <c>nodes/web1</c>; 1 if the text lacks it.</summary>
+    public int LineOf(string part)
+    {
+        if (CanonicalJson.Parse(Json).Topology is null)
+            return 1;
+        var steps = part.Split('/', 2);
+        var section = "/" + steps[0];
+        var entry = DocumentEditor.Named(DocumentEditor.Read(Json), section, steps[^1]);
+        return JsonPositions.Lines(Yaml.ToJsonOnSameLines(Text), [entry ?? section])[0];
+    }
+
     private static int LineIn(string message) =>
         message.Split(' ', ',') is ["Line", var number, ..] && int.TryParse(number, CultureInfo.InvariantCulture, out var line) ? line : 1;
 }

@@ -10,6 +10,12 @@ public sealed class DocumentTests
 
     private static string Text(ClusterTopology topology) => CanonicalJson.WriteIndented(topology);
 
+    private static string With(string text, string place, System.Text.Json.Nodes.JsonNode? value)
+    {
+        var document = DocumentEditor.Read(text)!;
+        return DocumentEditor.Set(document, place, value) ? DocumentEditor.Text(document) : text;
+    }
+
     private static ClusterTopology WithNode(ClusterTopology topology, string name, Func<Node, Node> change) =>
         topology with { Nodes = [.. topology.Nodes.Select(n => n.Name == name ? change(n) : n)] };
 
@@ -55,9 +61,9 @@ public sealed class DocumentTests
     [Fact]
     public void A_value_is_set_by_its_pointer_and_the_text_stays_canonical()
     {
-        var text = DocumentEditor.With(Text(Start), "/timing/deadtimeMs", 3000);
+        var text = With(Text(Start), "/timing/deadtimeMs", 3000);
         Assert.Equal(Text(Start with { Timing = new Timing { DeadtimeMs = 3000 } }), text);
-        Assert.Equal(Text(Start), DocumentEditor.With(text, "/timing/deadtimeMs", null));
+        Assert.Equal(Text(Start), With(text, "/timing/deadtimeMs", null));
     }
 
     [Fact]
@@ -65,11 +71,11 @@ public sealed class DocumentTests
     {
         var pointer = DocumentEditor.Named(DocumentEditor.Read(Text(Start)), "/nodes", "web1")!;
         Assert.Equal("/nodes/2", pointer);
-        Assert.DoesNotContain(CanonicalJson.Read(DocumentEditor.With(Text(Start), pointer, null)).Nodes, n => n.Name == "web1");
+        Assert.DoesNotContain(CanonicalJson.Read(With(Text(Start), pointer, null)).Nodes, n => n.Name == "web1");
     }
 
     [Fact]
-    public void A_pointer_that_leads_nowhere_changes_nothing() => Assert.Equal("{}", DocumentEditor.With("{}", "/nodes/7/name", "x"));
+    public void A_pointer_that_leads_nowhere_changes_nothing() => Assert.Equal("{}", With("{}", "/nodes/7/name", "x"));
 
     [Fact]
     public void A_blank_entry_of_every_kind_is_read_with_its_defaults()
@@ -78,7 +84,7 @@ public sealed class DocumentTests
         var resources = FormSchema.Fields(group, []).Single(f => f.Name == "resources").Inner!;
         Assert.All(FormSchema.Kinds(resources).Keys, kind =>
         {
-            var text = DocumentEditor.With(Text(Start), "/groups/0/resources/-", FormSchema.Blank(resources, kind));
+            var text = With(Text(Start), "/groups/0/resources/-", FormSchema.Blank(resources, kind));
             Assert.Equal(3, CanonicalJson.Read(text).Groups[0].Resources.Count);
         });
     }

@@ -51,17 +51,6 @@ public sealed class DraftStorageTests : Circuit
         Assert.False(Render<TopologyPage>(p => p.Add(t => t.Cluster, Cluster)).Instance.Draft!.Dirty);
     }
 
-    [Theory]
-    [InlineData("password", "password")]
-    [InlineData("secret", "password")]
-    [InlineData("login", null)]
-    public void The_field_of_a_secret_is_masked(string name, string? type)
-    {
-        var field = new FormField(name, FieldKind.Text, Help: null, Required: false, Optional: true, [], Inner: null);
-        var input = Render<Components.Editing.FieldInput>(p => p.Add(f => f.Field, field).Add(f => f.Change, (_, _) => Task.CompletedTask));
-        Assert.Equal(type, input.Find("input").GetAttribute("type"));
-    }
-
     /// <summary>Types the texts in a circuit of its own, and returns what the browser was given last.</summary>
     private async Task<(string Key, string Stored)> KeepAsync(params string[] texts)
     {

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
 
 namespace ClusterPortal.EndToEnd.Tests.Look;
 
@@ -9,64 +10,103 @@ public static class EditingStops
 
     public static readonly IReadOnlyList<Stop> All =
     [
-        new("topology", Pair + "topology", ChooseNodeAsync),
-        new("topology-many", "/clusters/shops/topology", ChooseServiceAsync),
+        new("topology", Pair + "topology?part=virtualServices/http", page => Expect(Line(page, "name: http")).ToBeInViewportAsync()),
+        new("topology-many", "/clusters/shops/topology", EditExcerptAsync),
         new("topology-plan", Pair + "topology", PlanAsync),
-        new("yaml", Pair + "topology", TypeYamlAsync),
+        new("yaml", Pair + "topology", MistypeAsync),
         new("settings", Pair + "settings"),
         new("revisions", Pair + "revisions"),
-        new("revision", Pair + "revisions/11", page => page.Locator("#document + .actions button").Last.ClickAsync()),
-        new("add-server", Pair + "services/http", page => OpenDialogAsync(page, plan: true)),
-        new("add-resource", Pair + "groups", page => OpenDialogAsync(page, plan: false)),
-        new("edit-node", Pair + "map", page => PressAsync(page, "#nodes", 2, ".part")),
-        new("stop-group", Pair + "map", page => PressAsync(page, ".path", 3, ".cli")),
+        new("revision", Pair + "revisions/11", page => Line(page, "name: web-pair").WaitForAsync()),
+        new("revision-export", Pair + "revisions/11", page => page.Locator("#document .tabs button").Last.ClickAsync()),
+        new("rollback", Pair + "revisions/11", RollBackAsync),
+        new("add-service", Pair + "topology", AddServiceAsync),
+        new("add-vip", Pair + "topology", MistypeVipAsync),
+        new("add-node", Pair + "topology", page => OpenAsync(page, "add-node")),
+        new("edit-timing", Pair + "settings", page => UnfoldAsync(page, "edit-timing", ".settings")),
+        new("add-server", Pair + "services/http", page => OpenAsync(page, "add-servers")),
+        new("edit-service", Pair + "services/http", page => UnfoldAsync(page, "edit-virtualServices", ".settings")),
+        new("edit-server", Pair + "services/http", page => OpenAsync(page, "edit-realServers")),
+        new("add-resource", Pair + "groups", page => OpenAsync(page, "add-resource")),
+        new("edit-group", Pair + "groups", page => OpenAsync(page, "edit-groups")),
+        new("edit-node", Pair + "nodes", page => OpenAsync(page, "edit-nodes")),
+        new("stop-group", Pair + "groups", page => UnfoldAsync(page, "stop-groups", ".cli")),
     ];
 
-    private static async Task PressAsync(IPage page, string panel, int fromLast, string awaited)
+    private static ILocator Line(IPage page, string text) => page.Locator(".cm-line", new() { HasText = text });
+
+    private static ILocator Field(IPage page, string name) => page.Locator($"dialog[open] [name='{name}']");
+
+    /// <summary>Presses the button of a task, after opening its menu if it is in one.</summary>
+    private static async Task OpenAsync(IPage page, string task)
     {
-        await page.Locator(panel + " .more").First.ClickAsync();
-        await page.Locator($":popover-open button:nth-last-child({fromLast})").ClickAsync();
-        await page.Locator("dialog[open] " + awaited).First.WaitForAsync();
+        var button = page.Locator($"[data-task={task}]").Last;
+        if (await button.EvaluateAsync<string?>("button => button.closest('[popover]')?.id") is { } menu)
+            await page.Locator($"[popovertarget='{menu}']").ClickAsync();
+        await button.ClickAsync();
+        await page.Locator("dialog[open]").WaitForAsync();
     }
 
-    private static async Task OpenDialogAsync(IPage page, bool plan)
+    private static async Task UnfoldAsync(IPage page, string task, string fold)
     {
-        await page.Locator("button.add").First.ClickAsync();
-        await page.Locator("dialog[open] .part").First.WaitForAsync();
-        if (!plan)
-            return;
-        await page.Locator("dialog[open] button.primary").ClickAsync();
-        await page.Locator("#plan").WaitForAsync();
+        await OpenAsync(page, task);
+        await page.Locator($"dialog[open] {fold} > summary").ClickAsync();
     }
 
-    private static async Task ChooseNodeAsync(IPage page)
+    /// <summary>Ends an answer in each of the three ways: by a click elsewhere, by Enter, and by the preview button.</summary>
+    private static async Task AddServiceAsync(IPage page)
     {
-        await page.Locator(".outline .list button").First.ClickAsync();
-        await page.Locator(".editor h3").WaitForAsync();
+        await OpenAsync(page, "add-service");
+        await Field(page, "port").PressSequentiallyAsync("8443");
+        await page.Locator(".offered button").First.ClickAsync();
+        await Field(page, "realServers").FillAsync("192.168.2.21\n192.168.2.22");
+        await page.Keyboard.PressAsync("Enter");
+        await Expect(page.Locator(".picked button")).ToHaveCountAsync(3);
+        await Expect(Field(page, "realServers")).ToBeEmptyAsync();
+        await Field(page, "check/type").SelectOptionAsync("https");
+        await Field(page, "check/request").FillAsync("/health");
+        await page.Locator("dialog[open] button.preview").ClickAsync();
+        await Expect(page.Locator("dialog[open] .cli pre")).ToContainTextAsync("/health");
+        await Expect(Field(page, "check/request")).ToBeFocusedAsync();
     }
 
-    private static async Task ChooseServiceAsync(IPage page)
+    private static async Task MistypeVipAsync(IPage page)
     {
-        await page.Locator(".outline input").FillAsync("shop-42");
-        await page.Locator(".outline .list button", new() { HasText = "shop-421" }).ClickAsync();
-        await page.Locator(".editor h3").WaitForAsync();
+        await OpenAsync(page, "add-vip");
+        await Field(page, "address").FillAsync("192.168.2");
+        await page.Keyboard.PressAsync("Tab");
+        await page.Locator("dialog[open] .field-error").WaitForAsync();
     }
 
-    private static async Task TypeYamlAsync(IPage page)
+    private static async Task EditExcerptAsync(IPage page)
     {
-        await page.Locator("main [role=group] button[aria-pressed]").Last.ClickAsync();
-        await page.Locator(".cm-line", new() { HasText = "name: web-pair" }).ClickAsync();
+        await page.Locator("main input[type=search]").FillAsync("shop-421");
+        await Expect(page.Locator("[data-task=edit-excerpt]")).ToHaveCountAsync(1);
+        await OpenAsync(page, "edit-excerpt");
+    }
+
+    private static async Task RollBackAsync(IPage page)
+    {
+        await page.Locator("main header button:has(.icon-history)").ClickAsync();
+        await page.Locator("dialog[open] #plan").WaitForAsync();
+    }
+
+    private static async Task AddLineAsync(IPage page, string line)
+    {
+        await Line(page, "name: web-pair").ClickAsync();
         await page.Keyboard.PressAsync("End");
-        await page.Keyboard.TypeAsync("\nsafety: quick");
+        await page.Keyboard.InsertTextAsync("\n" + line);
+    }
+
+    private static async Task MistypeAsync(IPage page)
+    {
+        await AddLineAsync(page, "safety: quick");
         await page.Locator(".cm-lintRange-error", new() { HasText = "quick" }).WaitForAsync();
     }
 
     private static async Task PlanAsync(IPage page)
     {
-        await ChooseNodeAsync(page);
-        await page.Locator(".editor input.num").First.FillAsync("210");
-        await page.Locator(".editor input.num").First.BlurAsync();
-        await page.Locator(".unsaved button.primary").ClickAsync();
-        await page.Locator("#plan").WaitForAsync();
+        await AddLineAsync(page, "description: The shop");
+        await page.Locator(".unsaved button.preview").ClickAsync();
+        await Expect(page.Locator("#plan .impacts")).ToBeInViewportAsync();
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ClusterPortal.Client.Model.Actions;
 using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Shared.Contracts;
@@ -37,10 +38,14 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
         [
             t => TopologyPart.Group("vip").With(t, "disabled", true),
             t => TopologyPart.Group("vip").With(t, "disabled", false),
-            t => Additions.WithResource(
-                CanonicalJson.Read(TopologyPart.Server("http", "192.0.2.21:80").With(t with { Description = Awkward }, "name", "blue")!),
-                "vip", new() { ["kind"] = "ip", ["name"] = "second", ["address"] = "192.0.2.101" }, before: "table"),
-            t => TopologyPart.Server("http", "192.0.2.22:80").RemovedFrom(t with { Description = null }),
+            t => Edited(t with { Description = Awkward }, document =>
+            {
+                TopologyPart.Server("http", "192.0.2.21:80").In(document)["name"] = "blue";
+                var table = TopologyPart.Resource("vip", "table").In(document);
+                var second = new JsonObject { ["kind"] = "ip", ["name"] = "second", ["address"] = "192.0.2.101" };
+                table.Parent!.AsArray().Insert(table.GetElementIndex(), second);
+            }),
+            t => Edited(t with { Description = null }, TopologyPart.Server("http", "192.0.2.22:80").RemoveFrom),
         ];
         foreach (var change in changes)
         {
@@ -105,6 +110,13 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
         var outcome = await _user.RunAsync(code, [.. arguments.Split(' '), "-c", _name]);
         Assert.Contains(text, outcome.Out + outcome.Errors, StringComparison.Ordinal);
         Assert.Equal(1, portal.Live.Find(_name)!.Head.Revision.Number);
+    }
+
+    private static string Edited(ClusterTopology topology, Action<JsonObject> edit)
+    {
+        var document = DocumentEditor.Of(topology);
+        edit(document);
+        return DocumentEditor.Text(document);
     }
 
     private static ClusterTopology WithPassword(ClusterTopology topology, string password) => topology with

@@ -1,0 +1,43 @@
+using System.Text.Json.Nodes;
+using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Localization;
+
+namespace ClusterPortal.Client.Model.Editing.Forms;
+
+public sealed class AddNodeForm(IStringLocalizer words, ClusterTopology topology) : NodeForm(words, topology, Blank(topology))
+{
+    public override string Title => L.Say("AddNode_Title");
+
+    public override string Introduction => L.Say("AddNode_Text");
+
+    public override string Verb => L.Say("AddNode_Verb");
+
+    public override string Why => L.Say("AddNode_Why", ("node", Text("name")));
+
+    public override IEnumerable<Question> Questions() => base.Questions().Prepend(Ask("name", "Ask_HostName") with { IsRequired = true });
+
+    /// <summary>A third voter turns the policy two-node into majority.</summary>
+    public override JsonObject ApplyTo(JsonObject document)
+    {
+        var quorum = document["quorum"]!.AsObject();
+        if (quorum.Text("policy") == "two-node" && Text("votes") != "0")
+        {
+            quorum["policy"] = "majority";
+            quorum["acceptSplitRisk"] = false;
+        }
+
+        return document.AddCopy("nodes", Entry);
+    }
+
+    /// <summary>Has the role that a new node of this cluster most likely has.</summary>
+    private static JsonObject Blank(ClusterTopology cluster)
+    {
+        var blank = TopologyPart.Node("").In(new ClusterTopology { Name = "", Nodes = [new() { Name = "" }] });
+        if (cluster.VirtualServices.Count > 0)
+            blank.SetRole("real-server", isHeld: true);
+        else
+            blank.SetRole("director", cluster.Nodes.Any(node => node.Roles.Contains(NodeRole.Director)));
+        return blank;
+    }
+}

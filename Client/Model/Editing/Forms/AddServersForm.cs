@@ -1,0 +1,58 @@
+using System.Text.Json.Nodes;
+using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Localization;
+
+namespace ClusterPortal.Client.Model.Editing.Forms;
+
+/// <summary>Adds real servers to a service. They start with the forwarding, port and weight of its last server.</summary>
+public sealed class AddServersForm(IStringLocalizer words, ClusterTopology topology, TopologyPart service)
+    : ChangeForm(words, Defaults(service.In(topology))), IPicksServers
+{
+    public ServerPicks Servers { get; } =
+        new(words, topology, [.. topology.VirtualServices.Where(one => one.Name == service.Name).SelectMany(one => one.RealServers)]);
+
+    public override string Title => L.Say("AddServer_Title", ("service", service.Name));
+
+    public override string Introduction => L.Say("AddServer_NoAgent");
+
+    public override string Verb => L.Say("AddServer_Verb");
+
+    public override string Why => Servers.Picked is [var only]
+        ? L.Say("AddServer_Why", ("server", Servers.LabelOf(only)), ("service", service.Name))
+        : L.Say("AddServer_WhySeveral", ("n", Servers.Picked.Count), ("service", service.Name));
+
+    private bool IsNat => Text("forwarding") == "masq";
+
+    public override IEnumerable<Question> Questions()
+    {
+        var method = Enum.Parse<ForwardingMethod>(Text("forwarding"), ignoreCase: true);
+        yield return Servers.Ask();
+        yield return Forwarding.Ask(this) with { Hint = L.Say($"Forwarding_{method}_Why"), Width = Question.Row };
+        yield return ServerForm.AskWeight(this);
+        if (IsNat)
+            yield return ServerForm.AskPort(this);
+    }
+
+    /// <summary>Returns the last new server, whose errors stand for those of the shared fields.</summary>
+    public override JsonObject ApplyTo(JsonObject document)
+    {
+        var shared = Entry.DeepClone().AsObject();
+        Forwarding.Change(shared, Text("forwarding"));
+        if (!IsNat && HasChanged("forwarding"))
+            shared.Remove("port");
+
+        var added = Servers.AddTo(service.In(document), shared);
+        ServerPicks.GiveRoles(document, added);
+        return added.LastOrDefault(document);
+    }
+
+    private static JsonObject Defaults(JsonObject owner)
+    {
+        var last = owner.All("realServers").LastOrDefault()?.DeepClone().AsObject() ?? new JsonObject { ["forwarding"] = "gate" };
+        foreach (var own in (string[])["name", "address", "check", "drain"])
+            last.Remove(own);
+        last["weight"] = Math.Max(1, AnswerText.Number(last["weight"]) ?? 1);
+        return last;
+    }
+}

@@ -1,0 +1,23 @@
+namespace ClusterPortal.Client.Model.Editing.Forms;
+
+public enum AnswerKind
+{
+    Text,
+
+    /// <summary>Text in which the spaces at both ends count.</summary>
+    Exact,
+    Secret,
+    Number,
+
+    /// <summary>Typed in seconds, stored in milliseconds.</summary>
+    Seconds,
+    YesNo,
+
+    /// <summary>A list with one entry on each line.</summary>
+    Lines,
+
+    /// <summary>One <c>name=value</c> on each line.</summary>
+    Pairs,
+    Servers,
+    Yaml,
+}

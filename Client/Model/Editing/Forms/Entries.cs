@@ -1,0 +1,46 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+
+namespace ClusterPortal.Client.Model.Editing.Forms;
+
+/// <summary>Steps on the lists of a topology's JSON that several forms share.</summary>
+internal static class Entries
+{
+    public static IEnumerable<JsonObject> All(this JsonObject owner, string list) => (owner[list] as JsonArray ?? []).OfType<JsonObject>();
+
+    public static string Text(this JsonObject entry, string field) => entry[field]?.ToString() ?? "";
+
+    public static JsonObject AddCopy(this JsonObject owner, string list, JsonObject entry)
+    {
+        var copy = entry.DeepClone().AsObject();
+        owner[list]!.AsArray().Add((JsonNode)copy);
+        return copy;
+    }
+
+    public static IEnumerable<JsonObject> Resources(this JsonObject document) =>
+        document.All("groups").SelectMany(group => group.All("resources"));
+
+    public static bool HasRole(this JsonObject node, string role) => node["roles"]!.AsArray().Any(held => held?.ToString() == role);
+
+    public static void SetRole(this JsonObject node, string role, bool isHeld)
+    {
+        var roles = node["roles"]!.AsArray();
+        if (!isHeld)
+            roles.RemoveAll(held => held?.ToString() == role);
+        else if (!node.HasRole(role))
+            roles.Insert(0, role);
+    }
+
+    public static IEnumerable<JsonObject> NodesButWitness(this JsonObject document) =>
+        document.All("nodes").Where(node => node.Text("name") != document["quorum"]?["witness"]?.ToString());
+
+    /// <summary>The wanted name, with a number if one of the entries has it.</summary>
+    public static string FreeName(this IEnumerable<JsonObject> entries, string wanted)
+    {
+        var taken = entries.Select(entry => entry.Text("name")).ToHashSet(StringComparer.Ordinal);
+        var name = wanted;
+        for (var number = 2; taken.Contains(name); number++)
+            name = string.Create(CultureInfo.InvariantCulture, $"{wanted}-{number}");
+        return name;
+    }
+}

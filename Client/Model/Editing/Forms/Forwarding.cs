@@ -1,0 +1,23 @@
+using System.Text.Json.Nodes;
+using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Model.Editing.Forms;
+
+/// <summary>The choice of how a director forwards packets to real servers.</summary>
+internal static class Forwarding
+{
+    public static Question Ask(ChangeForm form) => form.Ask("forwarding", "Ask_Forwarding") with
+    {
+        Choices = [.. Enum.GetValues<ForwardingMethod>().Select(method => new Choice(WordOf(method), form.L.Say($"Forwarding_{method}")))],
+    };
+
+    public static string WordOf(ForwardingMethod method) => method.ToString().ToLowerInvariant();
+
+    public static void Change(JsonObject server, string method)
+    {
+        server["forwarding"] = method;
+        if (method != "ipip")
+            server.Remove("tunnel");
+    }
+}
