@@ -21,6 +21,27 @@ public sealed class SwaggerPageTests(PortalFixture portal)
         Assert.All(shown.Schemas, schema => Assert.NotNull(schema.Value!["example"]));
     }
 
+    [Fact]
+    public async Task Swagger_UI_draws_little_and_the_released_document_keeps_every_response()
+    {
+        using var admin = portal.Admin();
+        var script = await admin.GetStringAsync("/swagger/index.js");
+        var shown = await ResponsesAsync("/swagger/v1/ui.json");
+        var released = await ResponsesAsync(ApiDocument.Place);
+
+        Assert.Contains("\"docExpansion\":\"none\"", script, StringComparison.Ordinal);
+        Assert.Contains("\"syntaxHighlight\":false", script, StringComparison.Ordinal);
+        Assert.DoesNotContain(shown, response => response.Key.StartsWith('4'));
+        Assert.Contains($"**412** {released["412"]!["description"]}", $"{shown["default"]!["description"]}", StringComparison.Ordinal);
+        Assert.DoesNotContain("412", $"{released["default"]!["description"]}", StringComparison.Ordinal);
+
+        async Task<JsonObject> ResponsesAsync(string place)
+        {
+            var document = await admin.GetFromJsonAsync<JsonObject>(place);
+            return document!["paths"]!["/api/v1/clusters/{cluster}/topology"]!["put"]!["responses"]!.AsObject();
+        }
+    }
+
     private static IEnumerable<string> Requests(ApiDocument document) =>
         document.Operations.Select(operation => $"{operation} {operation.Body}");
 
