@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace ClusterPortal.Client.Components;
 
-/// <summary>For nodes without an agent: one command each, made when it is asked for. Who got one stays here until it is seen online.</summary>
+/// <summary>The steps of a cluster's set-up, and an install command for each node without an agent.</summary>
 public sealed partial class EnrolPanel
 {
     /// <summary>How long a token made here can be used, in minutes.</summary>
@@ -19,7 +19,31 @@ public sealed partial class EnrolPanel
     [Parameter, EditorRequired]
     public IPortal Portal { get; set; } = null!;
 
-    private IEnumerable<NodeStatus> Waiting => Status.Nodes.Where(n => !n.Enrolled || _secrets.ContainsKey(n.Name));
+    [CascadingParameter]
+    private ClusterPage Page { get; set; } = null!;
+
+    /// <summary>A node that got its command here stays listed, so that the user sees it come online.</summary>
+    private IEnumerable<NodeStatus> Listed => Status.Nodes.Where(n => !n.Enrolled || _secrets.ContainsKey(n.Name));
+
+    private static bool IsOnline(NodeStatus node) => node is { Enrolled: true, Connected: true };
+
+    private static List<PreflightFinding> Faults(NodeStatus node) =>
+        [.. (node.Report?.Preflight ?? []).Where(finding => finding.Grade != "good")];
+
+    private static string Grade(SetupStep step, SetupStep? current)
+    {
+        if (step.IsDone)
+            return "good";
+        return step == current ? "busy" : "waiting";
+    }
+
+    private string StateText(NodeStatus node) => node switch
+    {
+        _ when IsOnline(node) => "Enrol_Online",
+        { Enrolled: true } => "Enrol_Connecting",
+        _ when _secrets.ContainsKey(node.Name) => "Enrol_Waiting",
+        _ => "Enrol_NoAgent",
+    };
 
     private async Task CreateAsync(string node)
     {

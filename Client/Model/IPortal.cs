@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model.History;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -93,6 +94,14 @@ public interface IPortal
 
     Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default);
 
+    Task<Answer<IncidentSelection>> FindIncidents(
+        string cluster, IncidentFilter filter, TimeRange range, CancellationToken cancellationToken = default);
+
+    /// <summary>What clients got from these groups and services in each of the periods.</summary>
+    Task<Answer<IReadOnlyList<AvailabilityRow>>> AvailabilityByPeriod(string cluster,
+        IReadOnlyList<(SubjectKind Kind, string Name)> subjects, IReadOnlyList<TimeRange> periods,
+        CancellationToken cancellationToken = default);
+
     /// <summary>Drills that fit the cluster as it is; <c>firewall</c> is the experiment in which links are cut one after the other.</summary>
     Task<IReadOnlyList<DrillPlan>> DrillPresets(string cluster, CancellationToken cancellationToken = default);
 
@@ -140,6 +149,20 @@ public interface IPortal
         string cluster, string? node, int minutes, string reason, CancellationToken cancellationToken = default);
 
     Task<Answer<ClusterAlerts>> EndSilence(string cluster, string? node, CancellationToken cancellationToken = default);
+
+    /// <summary>Any user may ask this. The other calls about the mail server need an admin of all clusters.</summary>
+    Task<Answer<bool>> HasMailServer(CancellationToken cancellationToken = default);
+
+    Task<Answer<MailForm>> ReadMailServer(CancellationToken cancellationToken = default);
+
+    /// <summary>An empty password keeps the saved one, unless host, port, encryption or user have changed.</summary>
+    Task<Answer<bool>> SaveMailServer(MailForm form, string password, CancellationToken cancellationToken = default);
+
+    Task<Answer<bool>> RemoveMailServer(long version, CancellationToken cancellationToken = default);
+
+    /// <summary>Sends one message through that server without saving it.</summary>
+    Task<Answer<RecipientTest>> TestMailServer(
+        MailForm form, string password, string recipient, CancellationToken cancellationToken = default);
 
     Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default);
 

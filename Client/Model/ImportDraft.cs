@@ -11,6 +11,7 @@ public sealed class ImportDraft
     public const int MaxFiles = ImportLimits.MaxFiles;
 
     private readonly List<ImportFile> _files = [];
+    private readonly HashSet<string> _proposed = new(StringComparer.Ordinal);
 
     public IReadOnlyList<ImportFile> Files => _files;
 
@@ -31,7 +32,7 @@ public sealed class ImportDraft
     /// <summary>A file of the same name takes the place of the earlier one.</summary>
     public void Add(string name, byte[] content)
     {
-        _files.RemoveAll(f => f.Name == name);
+        Remove(name);
         _files.Add(new ImportFile(name, content));
     }
 
@@ -42,17 +43,21 @@ public sealed class ImportDraft
         Enumerable.Range(1, _files.Count + 1).Select(i => $"pasted-{i}").First(name => !_files.Exists(f => f.Name == name)),
         System.Text.Encoding.UTF8.GetBytes(text));
 
-    public void Remove(string name) => _files.RemoveAll(f => f.Name == name);
+    public void Remove(string name)
+    {
+        _files.RemoveAll(f => f.Name == name);
+        _proposed.Clear();
+    }
 
     /// <summary>
-    /// New proposals vote unless the person takes the vote away: with three voters or more a majority decides.
-    /// What was chosen and named before stays so. True when something was added, so that the preview has to be made again.
+    /// Shows the voters that a preview proposes. What was chosen and named before stays so.
+    /// True if a voter came or went, so that the preview has to be made again.
     /// </summary>
     public bool Propose(IReadOnlyList<ImportVoter> voters)
     {
-        var before = Voters;
-        Voters = [.. voters.Select(v => before.FirstOrDefault(c => c.Address == v.Address) ?? new VoterChoice(v.Address) { Name = v.Name, Votes = true })];
-        return Voters.Any(v => v.Votes && !before.Contains(v));
+        var before = Request().Voters;
+        Voters = [.. voters.Select(ChoiceOf)];
+        return !before.ToHashSet().SetEquals(Request().Voters);
     }
 
     public ImportRequest Request() => new()
@@ -64,6 +69,16 @@ public sealed class ImportDraft
         AcceptSplitRisk = AcceptSplitRisk,
         Voters = [.. Voters.Where(v => v.Votes && v.Name.Trim().Length > 0).Select(v => new ImportVoter(v.Name.Trim(), v.Address))],
     };
+
+    /// <summary>
+    /// A new proposal votes, because three voters have a majority. One that returns does not: the proposals depend on the voters, and
+    /// the previews could otherwise alternate for ever.
+    /// </summary>
+    private VoterChoice ChoiceOf(ImportVoter voter)
+    {
+        var isNew = _proposed.Add(voter.Address);
+        return Voters.FirstOrDefault(choice => choice.Address == voter.Address) ?? new(voter.Address) { Name = voter.Name, Votes = isNew };
+    }
 }
 
 /// <summary>A real server that could vote.</summary>

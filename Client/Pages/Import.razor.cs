@@ -23,6 +23,7 @@ public sealed partial class Import
     private PortalError? _error;
     private InputFile? _chooser;
     private string _pasted = "";
+    private int _previews;
     private bool _folder;
     private bool _busy;
     private bool _listening;
@@ -90,9 +91,6 @@ public sealed partial class Import
         return AgainAsync();
     }
 
-    /// <summary>A choice has a safe default for scripts, but a person makes it knowingly.</summary>
-    private static bool IsNeeded(ImportQuestion question) => question.Required || question.Kind is ImportQuestionKind.Choice;
-
     private string AnswerTo(string key) => _draft.Answers.TryGetValue(key, out var answer) ? answer : "";
 
     private Task AnswerAsync(string key, string? answer)
@@ -128,6 +126,9 @@ public sealed partial class Import
         return AgainAsync();
     }
 
+    /// <summary>A corrected name clears its error. Other typing does not import the files again at each key.</summary>
+    private Task RenamedAsync() => _form.Document.At("/name").Count > 0 ? AgainAsync() : Task.CompletedTask;
+
     private Task AcceptAsync(ChangeEventArgs change)
     {
         _draft.AcceptSplitRisk = change.Value is true;
@@ -140,11 +141,16 @@ public sealed partial class Import
     private async Task PreviewAsync()
     {
         _busy = true;
+        var number = ++_previews;
         var answer = await Portal.PreviewImport(_draft.Request());
-        (_error, _busy) = (answer.Error, false);
+        if (number != _previews)
+            return; // a preview with newer answers has overtaken it
+        _busy = false;
+        _error = answer.Error;
         if (answer.Value is not { } report)
             return;
-        (_report, _form) = (report, new(report));
+        _report = report;
+        _form = new(report);
         if (_draft.Propose(report.PossibleVoters))
             await PreviewAsync();
     }

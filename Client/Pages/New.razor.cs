@@ -1,6 +1,7 @@
 using ClusterPortal.Client.Layout;
 using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Model.Recipes;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Components;
@@ -10,14 +11,12 @@ namespace ClusterPortal.Client.Pages;
 /// <summary>Creates a cluster from a recipe, and explains the settings that the recipe chooses.</summary>
 public sealed partial class New
 {
-    /// <summary>More are better added afterwards, in the topology.</summary>
-    private const int MaxServers = 20;
-
     private static readonly double WorstSeconds = Math.Round(FailoverBudget.Of(new Timing()).WorstMs / 100) / 10;
 
     private readonly RecipeAnswers _answers = new();
     private Recipe _recipe = Recipe.All[0];
     private PortalError? _error;
+    private bool _isChosen;
     private bool _busy;
     private (string Document, IReadOnlyList<ValidationProblem> Duplicates) _planned = ("", []);
 
@@ -31,13 +30,27 @@ public sealed partial class New
 
     private bool IsDuplicate => _planned.Duplicates.Count > 0 && _planned.Document == Document;
 
-    private static bool AboutBmc(RecipeField question) => question == RecipeField.BmcUser || question == RecipeField.BmcPassword;
+    /// <summary>The chosen card stays, so that it keeps the keyboard's focus and leads back to the others.</summary>
+    private IReadOnlyList<Recipe> ShownRecipes => _isChosen ? [_recipe] : Recipe.All;
 
-    private void Choose(Recipe recipe)
+    private string CreateLabel => _answers.Name switch
     {
-        (_recipe, _error) = (recipe, null);
-        while (!recipe.OffersWitness && _answers.Hosts.Count < 3)
-            _answers.Hosts.Add(new());
+        "" => L.Say("New_Create"),
+        var name => L.Say(IsDuplicate ? "New_Anyway" : "Import_Create", ("name", name)),
+    };
+
+    private IEnumerable<RecipeField> Questions(RecipeSection section) =>
+        _recipe.Fields(_answers).Where(question => question.Section == section);
+
+    private void Toggle(Recipe recipe)
+    {
+        _isChosen = !_isChosen;
+        _recipe = recipe;
+        _error = null;
+        if (!recipe.ForwardingMethods.Contains(_answers.Forwarding))
+            _answers.Forwarding = recipe.ForwardingMethods[0];
+        while (recipe.Rows(_answers).Take(3).Count() < 3)
+            _answers.Machines.Add(new(MachineRole.Host));
     }
 
     private async Task CreateAsync()
@@ -56,7 +69,8 @@ public sealed partial class New
         }
 
         var answer = await Portal.Create(document, Sentence.Text($"a new cluster"));
-        (_busy, _error) = (false, answer.Error);
+        _busy = false;
+        _error = answer.Error;
         if (answer.Value is { } made)
             Navigation.NavigateTo(Place.To(made.Name, "map"));
     }

@@ -1,67 +1,85 @@
+using System.Text;
+using ClusterPortal.Server.Data;
 using MailKit.Net.Smtp;
 using MailKit.Security;
 using MimeKit;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>
-/// Sends alerts by SMTP: <c>Mail:Server</c>, <c>Mail:Port</c>, <c>Mail:From</c>, <c>Mail:Security</c> (starttls, tls, none), <c>Mail:User</c>, <c>Mail:Password</c>.
-/// A password never goes over a connection that is not encrypted unless that is asked for.
-/// </summary>
-public sealed class MailSender(IConfiguration configuration)
+/// <summary>Sends alerts by SMTP. Every failure is an <see cref="AlertException"/>, so that it cannot silence other recipients.</summary>
+public sealed class MailSender(MailSettings settings, MailServerStore store)
 {
-    private const int SmtpPort = 25;
-
-    /// <summary>Encrypted from the first byte.</summary>
-    private const int SubmissionsPort = 465;
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <exception cref="AlertException">The server did not take it, or none is configured.</exception>
     public async Task SendAsync(string to, Alert alert, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(alert);
-        if (configuration["Mail:Server"] is not { Length: > 0 } server)
-            throw new AlertException("no mail server is configured: set Mail:Server");
+        var server = settings.NameServer ? settings.Read() : await StoredAsync(cancellationToken);
+        if (!server.IsSet)
+            throw new AlertException("no mail server is configured: enter one under Administration, or set Mail:Server");
+        await SendThroughAsync(server, to, alert, cancellationToken);
+    }
+
+    internal static async Task SendThroughAsync(MailServer server, string to, Alert alert, CancellationToken cancellationToken)
+    {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(Timeout);
         try
         {
-            using var message = Message(to, alert);
-            using var client = new SmtpClient { CheckCertificateRevocation = false }; // as .NET's own clients; authorities of one's own publish no list
-            var port = configuration.GetValue("Mail:Port", SmtpPort);
-            await client.ConnectAsync(server, port, Security(port), patience.Token);
-            if (configuration["Mail:User"] is { Length: > 0 } user)
-                await client.AuthenticateAsync(user, configuration["Mail:Password"] ?? "", patience.Token);
+            using var message = Message(server.From, to, alert);
+            // Private authorities publish no revocation list, and .NET's own clients check none either.
+            using var client = new SmtpClient { CheckCertificateRevocation = false };
+            await client.ConnectAsync(server.Host, server.Port, Encryption(server), patience.Token);
+            if (server.User.Length > 0)
+                await client.AuthenticateAsync(server.User, server.Password, patience.Token);
             await client.SendAsync(message, patience.Token);
             await client.DisconnectAsync(quit: true, patience.Token);
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new AlertException($"{server} did not accept it within {Timeout.TotalSeconds:0} s", e);
+            throw new AlertException($"{server.Host} did not accept it within {Timeout.TotalSeconds:0} s", e);
         }
-        catch (Exception e) when (e is not AlertException && !cancellationToken.IsCancellationRequested) // a wrong setting too: it must not silence the other receivers
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new AlertException(e.Message, e);
+            throw new AlertException(WithoutPassword(e.Message, server));
         }
     }
 
-    private MimeMessage Message(string to, Alert alert)
+    /// <summary>A server's refusal may quote the login, also as AUTH PLAIN and AUTH LOGIN encode it.</summary>
+    internal static string WithoutPassword(string reply, MailServer server)
+    {
+        if (server.Password.Length == 0)
+            return reply;
+        string[] forms = [Encoded($"\0{server.User}\0{server.Password}"), Encoded(server.Password), server.Password];
+        return forms.Aggregate(reply, (text, form) => text.Replace(form, "***", StringComparison.Ordinal));
+
+        static string Encoded(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+    }
+
+    private static MimeMessage Message(string from, string to, Alert alert)
     {
         var body = new TextPart("plain") { Text = alert.Text() };
         var message = new MimeMessage { Subject = $"{alert.Cluster}: {alert.Lines[0]}", Body = body };
-        message.From.Add(MailboxAddress.Parse(configuration["Mail:From"] ?? $"clusterportal@{Environment.MachineName}"));
+        message.From.Add(MailboxAddress.Parse(from));
         message.To.Add(MailboxAddress.Parse(to));
         return message;
     }
 
-    private SecureSocketOptions Security(int port) => configuration["Mail:Security"] switch
+    private static SecureSocketOptions Encryption(MailServer server) => server.Security switch
     {
-        "starttls" => SecureSocketOptions.StartTls,
-        "tls" => SecureSocketOptions.SslOnConnect,
-        "none" => SecureSocketOptions.None,
-        { Length: > 0 } other => throw new AlertException($"Mail:Security is starttls, tls or none, not \"{other}\""),
-        _ when port == SubmissionsPort => SecureSocketOptions.SslOnConnect,
-        _ => configuration["Mail:User"] is { Length: > 0 } ? SecureSocketOptions.StartTls : SecureSocketOptions.None,
+        MailServer.Unencrypted => SecureSocketOptions.None,
+        MailServer.Tls => SecureSocketOptions.SslOnConnect,
+        _ => SecureSocketOptions.StartTls,
     };
+
+    private async Task<MailServer> StoredAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await store.ReadAsync(cancellationToken)).Server;
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new AlertException("the portal could not read its mail server from the database", e);
+        }
+    }
 }

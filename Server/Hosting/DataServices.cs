@@ -74,6 +74,7 @@ public static class DataServices
         services.AddSingleton<AlertStore>();
         services.AddSingleton<SilenceStore>();
         services.AddSingleton<DeliveryStore>();
+        services.AddSingleton<MailServerStore>();
         services.AddSingleton<ClusterRecords>();
         services.AddSingleton<RevisionStore>();
         services.AddSingleton<RevisionRecovery>();

@@ -144,7 +144,7 @@ public static class PortalServices
 
     private static void AddAlerts(IServiceCollection services)
     {
-        services.AddSingleton<MailSender>();
+        services.AddSingleton<MailSettings>().AddSingleton<MailSender>().AddSingleton<MailServerService>();
         services.AddSingleton<WebhookSender>();
         services.AddSingleton<SilenceService>();
         services.AddSingleton<RecipientEdits>();

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model.History;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Pages;
@@ -19,6 +20,29 @@ public sealed partial class Portal
 
     public Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Viewer, _ => incidents.ReadAsync(cluster, query, cancellationToken));
+
+    public Task<Answer<IncidentSelection>> FindIncidents(
+        string cluster, IncidentFilter filter, TimeRange range, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, async _ =>
+        {
+            if (live.Find(cluster) is not { } there)
+                return Answers.NoCluster<IncidentSelection>(cluster);
+            var all = await incidents.ListAsync(there, filter.Subject, filter.At, cancellationToken);
+            var found = filter.Apply(all, range);
+            return Answers.Ok(found with { Rows = await incidents.ExplainAsync(there, found.Rows, cancellationToken) });
+        });
+
+    public Task<Answer<IReadOnlyList<AvailabilityRow>>> AvailabilityByPeriod(string cluster,
+        IReadOnlyList<(SubjectKind Kind, string Name)> subjects, IReadOnlyList<TimeRange> periods,
+        CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, async _ =>
+        {
+            if (live.Find(cluster) is not { } there)
+                return Answers.NoCluster<IReadOnlyList<AvailabilityRow>>(cluster);
+            var times = await availability.ByPeriodAsync(there, subjects, periods, cancellationToken);
+            var rows = subjects.Zip(times, (subject, own) => new AvailabilityRow(subject.Kind, subject.Name, own));
+            return Answers.Ok<IReadOnlyList<AvailabilityRow>>([.. rows]);
+        });
 
     public Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Viewer, async _ => live.Find(cluster) is { } there

@@ -27,7 +27,7 @@ public sealed partial class Portal(
     ReadinessService readiness, SealingKey sealing, DatabaseFailureLog failures,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
-    AlertTest alertTest, SilenceService silences, RecipientEdits recipients, NavigationManager navigation) : IPortal
+    AlertTest alertTest, SilenceService silences, RecipientEdits recipients, MailServerService mail, NavigationManager navigation) : IPortal
 {
     private const int MaxRevisions = 1_000;
 

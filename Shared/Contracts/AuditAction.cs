@@ -26,6 +26,9 @@ public static class AuditAction
     public const string RecoverKeys = "recover-keys";
     public const string AdoptCluster = "adopt-cluster";
     public const string TestAlert = "test-alert";
+    public const string ChangeMailServer = "change-mail-server";
+    public const string RemoveMailServer = "remove-mail-server";
+    public const string TestMailServer = "test-mail-server";
     public const string SilenceAlerts = "silence-alerts";
     public const string EndSilence = "end-silence";
     public const string DeleteCluster = "delete-cluster";

@@ -68,7 +68,7 @@ public sealed class AlertPageTests : Circuit
 
         page.Find("[name=recipient]").Input("ops@example.net");
         Press("Test without saving");
-        Assert.Contains("failed: HTTP 404", page.Find("[aria-labelledby=alerts] [role=status]").TextContent);
+        Assert.Contains("failed: HTTP 404", page.Find("#recipients [role=status]").TextContent);
         Press("Add recipient");
         page.Find("[name=silence-reason]").Change("upgrade");
         Press("Silence alerts");
@@ -88,8 +88,8 @@ public sealed class AlertPageTests : Circuit
         Portal.Status = Portal.Status with { Alerts = Troubled, Topology = topology };
         var page = Render<Alerting>(p => p.Add(s => s.Cluster, "web-pair"));
 
-        Assert.Contains("Attempt 6: HTTP 200, code 310000", page.Find("[aria-labelledby=alerts] tbody").TextContent);
-        page.Find("[aria-labelledby=alerts] button").Click();
+        Assert.Contains("Attempt 6: HTTP 200, code 310000", page.Find("[aria-labelledby=deliveries] tbody").TextContent);
+        page.Find("[aria-labelledby=deliveries] button").Click();
         Assert.Equal(["test alerts web-pair"], Portal.Calls);
     }
 }

@@ -22,7 +22,8 @@ public sealed class ImportChecklistTests : Circuit
         Answer(page, "witness.address=192.0.2.13");
         Assert.Equal(["No second heartbeat path"], Unmet(page)); // the witness's path is on the same network
         Answer(page, "second-path.a=10.0.0.1", "second-path.b=x");
-        Assert.Equal(["second-path.b", "second-path.w"], Invalid(page));
+        Assert.Equal(["second-path.b"], Invalid(page));
+        Assert.Matches(@"\bw\b", page.Find("#next").TextContent);
         Answer(page, "second-path.b=10.0.0.2", "second-path.w=10.0.0.3");
         Assert.Empty(Unmet(page));
         Assert.Equal(new Quorum { Policy = QuorumPolicy.Witness, Witness = "w" }, Create(page).Quorum);
@@ -34,13 +35,34 @@ public sealed class ImportChecklistTests : Circuit
         var page = Preview("==> ha.cf <==\nbcast eth0 eth1\nnode a b\n==> haresources <==\na Filesystem::/dev/sdb::/srv::xfs\n");
         page.Find(".risk input").Change(true);
         Answer(page, "ipmi.a=203.0.113.1");
-        Assert.Equal(["ipmi-login.user", "ipmi-login.password"], Invalid(page));
+        Assert.Empty(Invalid(page));
+        Assert.Matches("(?is)user.*password", page.Find("#next").TextContent);
+        Assert.True(page.Find("button.primary").HasAttribute("disabled"));
         Answer(page, "ipmi-login.user=admin", "ipmi-login.password=hunter2");
         Assert.Contains("Fencing is missing", Unmet(page));
         Answer(page, "ipmi.b=203.0.113.2");
         Assert.Equal(["Two voters: risk of split-brain"], Unmet(page));
         Assert.Equal(["a 203.0.113.1 hunter2", "b 203.0.113.2 hunter2"],
             Create(page).FenceDevices.Select(d => $"{d.Nodes[0]} {d.Parameters["ip"]} {d.Parameters["password"]}"));
+    }
+
+    [Fact]
+    public void A_real_server_that_turns_out_to_be_a_director_is_no_extra_voter()
+    {
+        string[] files = ["ha.cf", "haresources", "ldirectord.cf"];
+        var page = Preview(string.Concat(files.Select(file => $"==> {file} <==\n{DemoFiles.Read("lvs-dr-pair/" + file)}")));
+        Assert.DoesNotContain("? of ?", page.Markup, StringComparison.Ordinal);
+
+        page.FindAll(".question input")[0].Change("192.168.2.250");
+        page.FindAll(".question input")[1].Change("192.168.2.251");
+
+        Assert.Equal(["192.168.2.252", "192.168.2.253"], Portal.Imports[^1].Voters.Select(voter => voter.Address));
+        Assert.Equal(4, Create(page).Nodes.Count);
+
+        // Without voters the addresses are no longer asked for, so the directors may be proposed again.
+        page.FindAll(".voter [type=checkbox]")[^1].Change(false);
+        page.FindAll(".voter [type=checkbox]")[^2].Change(false);
+        Assert.Empty(Portal.Imports[^1].Voters);
     }
 
     private static string Keepalived(string node, int priority) => $$"""

@@ -63,12 +63,13 @@ public sealed class RecipeTests : Circuit
     {
         var recipe = new DatabaseRecipe();
         var answers = Answered(recipe);
-        answers.Hosts[1].Bmc = "";
+        answers.Machines[1].Bmc = "";
         Assert.Equal("New_MissingBmc", recipe.Missing(answers));
-        answers.Hosts[0].Bmc = "";
+        answers.Machines[0].Bmc = "";
         Assert.Null(recipe.Missing(answers));
         Assert.Empty(recipe.Build(answers).FenceDevices);
-        (answers.Witness.Name, answers.Witness.Address, answers.AcceptSplitRisk) = ("", "", true);
+        answers.Machines.RemoveAll(machine => machine.Role == MachineRole.Witness);
+        answers.AcceptSplitRisk = true;
         Assert.Equal("New_MissingVoter", recipe.Missing(answers));
     }
 
@@ -85,7 +86,8 @@ public sealed class RecipeTests : Circuit
     {
         var recipe = new LvsRecipe();
         var answers = Answered(recipe);
-        (answers.Witness.Name, answers.Witness.Address, answers.Servers[0].Name) = ("", "", "");
+        answers.Machines.RemoveAll(machine => machine.Role == MachineRole.Witness);
+        answers.Machines.First(machine => machine.IsServer).Name = "";
         var topology = recipe.Build(answers);
         Assert.Equal((3, 2, QuorumPolicy.Majority),
             (topology.Nodes.Count, topology.VirtualServices[0].RealServers.Count, topology.Quorum.Policy));
@@ -95,13 +97,10 @@ public sealed class RecipeTests : Circuit
     [Fact]
     public void A_floating_IP_on_two_nodes_needs_the_risk_accepted_and_no_word_about_directors()
     {
-        var page = Render<New>();
-        page.Find("input[name=Name]").Input("pair");
-        page.Find("input[name=Vip]").Input("192.0.2.100");
-        foreach (var (i, text) in new[] { "a", "192.0.2.11", "", "b", "192.0.2.12" }.Index())
-            page.FindAll("fieldset input")[i].Input(text);
+        var page = Pair();
         Assert.True(page.Find("button.primary").HasAttribute("disabled"));
-        page.Find("input[type=checkbox]").Change(true);
+        Assert.Equal("Add a third voter, or accept the risk of split-brain.", page.Find("#next").TextContent);
+        page.Find(".risk input").Change(true);
         Assert.DoesNotMatch(@"(?i)\bdirectors?\b", page.Markup);
         page.Find("button.primary").Click();
         Assert.Equal(["create"], Portal.Calls);
@@ -111,12 +110,8 @@ public sealed class RecipeTests : Circuit
     public void A_duplicate_is_created_only_after_its_warning()
     {
         Portal.PlanToGive = new([new("/name", TopologyPlan.DuplicateCluster, "web also has the node a", "warning")], []);
-        var page = Render<New>();
-        page.Find("input[name=Name]").Input("pair");
-        page.Find("input[name=Vip]").Input("192.0.2.100");
-        foreach (var (i, text) in new[] { "a", "192.0.2.11", "", "b", "192.0.2.12" }.Index())
-            page.FindAll("fieldset input")[i].Input(text);
-        page.Find("input[type=checkbox]").Change(true);
+        var page = Pair();
+        page.Find(".risk input").Change(true);
         page.Find("button.primary").Click();
         Assert.Contains("web also has the node a", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
         Assert.Empty(Portal.Calls);
@@ -133,14 +128,104 @@ public sealed class RecipeTests : Circuit
     }
 
     [Fact]
-    public void A_second_address_is_missed_at_the_node_that_lacks_it()
+    public void A_missing_second_address_is_named_beside_the_button_and_a_wrong_one_at_its_field()
+    {
+        var page = Pair();
+        page.Find("[name=SecondPath]").Change(nameof(SecondPath.Network));
+        page.Find("[aria-label='Second address of machine 1']").Input("10.0.0.1");
+        Assert.Empty(page.FindAll("[aria-invalid]"));
+        Assert.StartsWith("Enter the second address of every machine", page.Find("#next").TextContent, StringComparison.Ordinal);
+        Assert.Equal("No second heartbeat path", page.Find(".checklist .warn").TextContent);
+
+        page.Find("[aria-label='Second address of machine 2']").Input("x");
+        Assert.Equal("Second address of machine 2", Assert.Single(page.FindAll("[aria-invalid]")).GetAttribute("aria-label"));
+    }
+
+    [Fact]
+    public void Every_recipe_opens_without_an_error_and_says_what_it_needs()
+    {
+        Assert.All(Recipe.All, recipe =>
+        {
+            var page = Open(recipe.Key);
+            Assert.Empty(page.FindAll("[aria-invalid], .bad"));
+            Assert.Equal("Fill in the fields marked *.", page.Find("button:disabled + #next").TextContent);
+        });
+    }
+
+    [Fact]
+    public void The_LVS_recipe_builds_the_cluster_of_the_demo()
+    {
+        var demo = CanonicalJson.Read(YamlDocument.Read(DemoFiles.Read("topology.yaml")).Json);
+        var page = Open("Lvs");
+        page.Find("[name=Name]").Input(demo.Name);
+        page.Find("[name=Vip]").Input("192.168.2.254");
+        page.Find("[name=Scheduler]").Change("lc");
+        page.Find("[name=Check]").Input("/lvs_testpage.html");
+        page.Find("[name=Receive]").Input("test Page");
+        page.Find("[name=Ping]").Input("192.168.2.1, 192.168.2.2");
+        page.Find("[name=FailsBack]").Change(true);
+        page.Find("[name=SecondPath]").Change(nameof(SecondPath.Link));
+        foreach (var (i, node) in demo.Nodes.Index())
+            Enter(page, i + 1, node.Name, node.Addresses[0].Address);
+        page.Find("[aria-label='Role of machine 1']").Change(nameof(MachineRole.HostAndServer));
+        page.Find("[aria-label='Role of machine 2']").Change(nameof(MachineRole.HostAndServer));
+
+        var built = page.FindComponent<Components.SafetyChecklist>().Instance.Topology;
+        Assert.Equal(Shape(demo), Shape(built));
+        Assert.Equal([true, true, false, false], built.Nodes.Select(node => LocalInterfaces.Uses(node, built.Paths[1])));
+        Assert.Empty(page.FindAll(".checklist .warn, button:disabled"));
+    }
+
+    [Theory]
+    [InlineData("Lvs", MachineRole.Host, MachineRole.Server, "New_MissingDirector")]
+    [InlineData("Lvs", MachineRole.Server, MachineRole.Host, "New_MissingServers")]
+    [InlineData("Lvs", MachineRole.Server, MachineRole.Witness, "New_TooManyWitnesses")]
+    [InlineData("Database", MachineRole.Witness, MachineRole.Host, "New_TooManyHosts")]
+    [InlineData("FloatingIp", MachineRole.Host, MachineRole.Witness, "New_MissingHosts")]
+    public void Roles_that_do_not_fit_the_recipe_are_explained(string key, MachineRole from, MachineRole to, string reason)
+    {
+        var recipe = Recipe.All.Single(r => r.Key == key);
+        var answers = Answered(recipe);
+        answers.Machines.FindAll(machine => machine.Role == from).ForEach(machine => machine.Role = to);
+
+        Assert.Equal(reason, new RecipeReview(recipe, answers).NextStep);
+        Assert.False(new TextBook<Strings>()[reason].ResourceNotFound);
+    }
+
+    private static string[] Shape(ClusterTopology cluster)
+    {
+        var service = cluster.VirtualServices[0];
+        return
+        [
+            $"{cluster.Quorum} {cluster.Failback} {cluster.Nodes.MaxBy(node => node.Priority)!.Name}",
+            $"{service.Address}:{service.Port} {service.Scheduler} {service.Check.Request} {service.Check.Receive}",
+            .. cluster.Nodes.Select(node => $"{node.Name} {node.Addresses.Single()} {string.Join(' ', node.Roles)}"),
+            .. cluster.Paths.Select(path => $"{path.Kind} {path.Interface}"),
+            .. cluster.PingGroups.SelectMany(group => group.Addresses),
+            .. service.RealServers.Select(server => $"{server.Address} {server.Forwarding}"),
+        ];
+    }
+
+    private static void Enter(IRenderedComponent<New> page, int row, string name, string address)
+    {
+        page.Find($"[aria-label='Host name of machine {row}']").Input(name);
+        page.Find($"[aria-label='IP address of machine {row}']").Input(address);
+    }
+
+    private IRenderedComponent<New> Open(string recipe)
     {
         var page = Render<New>();
+        page.Find($"button[name={recipe}]").Click();
+        return page;
+    }
+
+    private IRenderedComponent<New> Pair()
+    {
+        var page = Open("FloatingIp");
         page.Find("input[name=Name]").Input("pair");
         page.Find("input[name=Vip]").Input("192.0.2.100");
-        foreach (var (i, text) in new[] { "a", "192.0.2.11", "10.0.0.1", "b", "192.0.2.12" }.Index())
-            page.FindAll("fieldset input")[i].Input(text);
-        Assert.Equal("Nodes 2: Address, second path", Assert.Single(page.FindAll("[aria-invalid]")).GetAttribute("aria-label"));
-        Assert.Equal("No second heartbeat path", page.Find(".checklist .warn").TextContent);
+        Enter(page, 1, "a", "192.0.2.11");
+        Enter(page, 2, "b", "192.0.2.12");
+        return page;
     }
 }

@@ -7,13 +7,15 @@ internal static class SampleAnswers
 {
     public static RecipeAnswers Answered(Recipe recipe, ForwardingMethod forwarding = ForwardingMethod.Gate, bool servers = true)
     {
-        var answers = new RecipeAnswers { Name = "test", Forwarding = forwarding };
+        var answers = new RecipeAnswers { Name = "test", Forwarding = forwarding, SecondPath = SecondPath.Network };
         if (!recipe.OffersWitness)
-            answers.Hosts.Add(new());
-        foreach (var (i, machine) in answers.Hosts.Append(answers.Witness).Concat(servers ? answers.Servers : []).Index())
+            answers.Machines.Add(new(MachineRole.Host));
+        foreach (var (i, machine) in answers.Machines.Where(machine => servers || !machine.IsServer).Index())
         {
-            (machine.Name, machine.Address, machine.Bmc) = ($"n{i}", $"192.0.2.1{i + 1}", $"203.0.113.1{i}");
+            machine.Name = $"n{i}";
+            machine.Address = $"192.0.2.1{i + 1}";
             machine.SecondAddress = $"10.0.0.1{i}";
+            machine.Bmc = $"203.0.113.1{i}";
         }
 
         foreach (var question in recipe.Fields(answers).Where(f => f.Default.Length == 0))

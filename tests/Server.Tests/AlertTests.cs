@@ -5,7 +5,6 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Server.Tests;
@@ -82,15 +81,6 @@ public sealed class AlertTests(PortalFixture portal)
         }
 
         end.SetResult();
-    }
-
-    /// <summary>What is not an <see cref="AlertException"/> ends the telling of its cluster for good.</summary>
-    [Fact]
-    public async Task A_wrong_mail_setting_is_a_reason_like_any_other()
-    {
-        var mail = new MailSender(new ConfigurationBuilder().AddInMemoryCollection([new("Mail:Server", "127.0.0.1"), new("Mail:Port", "smtp")]).Build());
-        var wrong = await Assert.ThrowsAsync<AlertException>(() => mail.SendAsync("admin@example.org", new Alert("web", DateTimeOffset.UnixEpoch, ["lb1 is dead"]), CancellationToken.None));
-        Assert.Contains("Mail:Port", wrong.Message, StringComparison.Ordinal);
     }
 
     private static async Task<WebApplication> ReceiverAsync(Func<JsonElement, Task> take)

@@ -13,6 +13,8 @@ public static class ManualLinks
         "connectivity" => "/quorum#heartbeat-paths",
         "events" => "/events",
         "failover" or "operations" => "/dashboard#pages",
+        "incidents" => "/dashboard#incidents",
+        "mail" => "/portal#the-mail-server",
         "what-if" => "/dashboard#predict-and-rehearse-failures",
         "topology" or "settings" => "/topology",
         "alerts" or "alerting" => "/monitoring#alerts",

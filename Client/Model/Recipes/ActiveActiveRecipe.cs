@@ -7,9 +7,13 @@ public sealed class ActiveActiveRecipe : LvsRecipe
 {
     public override string Key => "ActiveActive";
 
+    public override RecipeSketch Sketch => new("route", "split", "server", "server") { BothActive = true };
+
     public override bool IsRouted => true;
 
     public override IReadOnlyList<ForwardingMethod> ForwardingMethods => [ForwardingMethod.Gate, ForwardingMethod.Ipip];
+
+    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => base.Questions(answers).Except([Scheduler]);
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster)
     {

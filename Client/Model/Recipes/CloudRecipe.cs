@@ -12,6 +12,8 @@ public sealed class CloudRecipe : Recipe
 
     public override string Key => "Cloud";
 
+    public override RecipeSketch Sketch => new("cloud", "server");
+
     public override string? Missing(RecipeAnswers answers) =>
         base.Missing(answers) ?? (answers.Get(ProbePort).Length + answers.Get(Attach).Length == 0 ? "New_MissingCloud" : null);
 

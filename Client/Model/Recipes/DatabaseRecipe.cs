@@ -14,6 +14,8 @@ public sealed class DatabaseRecipe : Recipe
 
     public override string Key => "Database";
 
+    public override RecipeSketch Sketch => new("users", "database", "hard-drive", "hard-drive");
+
     public override bool ProtectsData => true;
 
     public override int MaxHosts => 2;

@@ -7,6 +7,8 @@ public sealed class FloatingIpRecipe : Recipe
 {
     public override string Key => "FloatingIp";
 
+    public override RecipeSketch Sketch => new("users", "server");
+
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip, TestedPort];
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster) =>

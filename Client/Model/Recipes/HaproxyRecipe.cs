@@ -11,6 +11,8 @@ public sealed class HaproxyRecipe : Recipe
 
     public override string Key => "Haproxy";
 
+    public override RecipeSketch Sketch => new("users", "heart-pulse", "server", "server");
+
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) =>
         answers.Get(Check).Length > 0 ? [RecipeField.Vip, Port, Check, Health] : [RecipeField.Vip, Port, Check];
 

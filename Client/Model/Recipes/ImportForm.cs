@@ -44,25 +44,30 @@ public sealed class ImportForm
     /// <summary>The wizard keeps answers whose fields have gone, in case they return, so an unused one is no mistake.</summary>
     public IReadOnlyList<ValidationProblem> Problems =>
     [
-        .. _report.Problems.Where(p => !SafetyCheck.Covers(p) && p.Code != "answer-unused")
-            .Select(p => p.Pointer.StartsWith("/answers/", StringComparison.Ordinal) ? AsQuestion(p) with { Pointer = "" } : p),
+        .. _report.Problems.Where(p => !SafetyCheck.Covers(p) && p.Code is not ("answer-unused" or "answer-needed"))
+            .Select(p => p.Pointer.StartsWith("/answers/", StringComparison.Ordinal) ? p with { Pointer = "" } : p),
     ];
+
+    /// <summary>They are listed beside the Create button, and are no errors of their fields.</summary>
+    public IReadOnlyList<ImportQuestion> Unanswered => [.. _report.Questions.Where(question => IsNeeded(question) && !question.Answered)];
+
+    public bool IsReady => Unanswered.Count == 0 && !TopologyRules.Forbid(_report.Problems);
+
+    /// <summary>The key of the text beside the Create button: why it is disabled, or what it does.</summary>
+    public string NextStep => Unanswered.Count > 0 ? "Import_Unanswered" : RecipeReview.StepAfter(_report.Problems);
+
+    /// <summary>A choice has a safe default for scripts, but a user makes it knowingly.</summary>
+    public static bool IsNeeded(ImportQuestion question) => question is { Required: true } or { Kind: ImportQuestionKind.Choice };
 
     public IReadOnlyList<ValidationProblem> ErrorsOf(string key) =>
     [
-        .. _report.Problems.Where(p => p.Severity == "error" && p.Pointer == "/answers/" + key).Select(AsQuestion),
+        .. _report.Problems.Where(p => p.Severity == "error" && p.Code != "answer-needed" && p.Pointer == "/answers/" + key),
         .. _report.Questions.Any(q => q.Key == key && q.Answered) ? InTopology(key) : [],
     ];
 
     private static bool IsSafeguard(string key) => key is ImportedSafeguards.WitnessName or ImportedSafeguards.WitnessAddress
             or ImportedSafeguards.IpmiUser or ImportedSafeguards.IpmiPassword
         || key.Split('.')[0] + "." is ImportedSafeguards.SecondAddress or ImportedSafeguards.IpmiAddress;
-
-    /// <summary>The rest of the message is for the command line.</summary>
-    private static ValidationProblem AsQuestion(ValidationProblem problem) =>
-        problem.Code == "answer-needed" && problem.Said?.Arguments.First() is Sentence question
-            ? ValidationProblem.Of(problem.Pointer, problem.Code, question)
-            : problem;
 
     private IReadOnlyList<ValidationProblem> InTopology(string key)
     {

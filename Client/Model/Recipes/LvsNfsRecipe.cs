@@ -7,6 +7,8 @@ public sealed class LvsNfsRecipe : LvsRecipe
 {
     public override string Key => "LvsNfs";
 
+    public override RecipeSketch Sketch => new("users", "split", "folder", "folder");
+
     protected override bool NeedsAgents => true;
 
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) =>

@@ -9,14 +9,21 @@ public class LvsRecipe : Recipe
     private static readonly RecipeField Gateway = new("Gateway", "*/resources/gateway/*", "198.51.100.1/24");
     private static readonly RecipeField ServerPort = new("ServerPort", "*/realServers/*/port", "8080") { Optional = true };
     private static readonly RecipeField Check = new("Check", "*/check/*") { Default = "/", Optional = true };
-    private static readonly RecipeField Sync = new("Sync", "*/syncDaemon/*", "eth0") { Optional = true };
+    private static readonly RecipeField Receive = Option("Receive", "*/check/receive", "OK");
+    private static readonly RecipeField Sync = Option("Sync", "*/syncDaemon/*", "eth0");
+    private static readonly RecipeField Ping = Option("Ping", "/pingGroups/*", "192.0.2.1");
+
+    protected static RecipeField Scheduler { get; } =
+        new("Scheduler", "*/scheduler") { Default = "wlc", Choices = ["wlc", "lc", "wrr", "rr", "sh"] };
 
     public override string Key => "Lvs";
+
+    public override RecipeSketch Sketch => new("users", "split", "server", "server");
 
     public override bool HasServers => true;
 
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) =>
-        IsNat(answers) ? [RecipeField.Vip, Port, Gateway, ServerPort, Check, Sync] : [RecipeField.Vip, Port, Check, Sync];
+        [RecipeField.Vip, Port, .. NatQuestions(answers), Scheduler, Check, .. CheckQuestions(answers), Sync, Ping];
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster)
     {
@@ -30,9 +37,8 @@ public class LvsRecipe : Recipe
             Group = "web",
             Address = vip.Address,
             Port = Number(answers.Get(Port)),
-            Check = answers.Get(Check) is { Length: > 0 } path
-                ? new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = path }
-                : new HealthCheck(),
+            Scheduler = answers.Get(Scheduler),
+            Check = CheckOf(answers),
             RealServers =
             [
                 .. Servers(answers).Select(s => new RealServer
@@ -46,7 +52,28 @@ public class LvsRecipe : Recipe
         };
         Resource[] resources = IsNat(answers) ? [vip, Ip("gateway", answers.Get(Gateway)), ipvs] : [vip, ipvs];
         var group = new Group { Name = "web", Resources = resources, MoveWhenNotServed = true };
-        return cluster with { Groups = [group], VirtualServices = [service] };
+        return cluster with { Groups = [group], VirtualServices = [service], PingGroups = PingGroupsOf(answers) };
+    }
+
+    private static RecipeField Option(string key, string fills, string example) =>
+        new(key, fills, example) { Optional = true, Section = RecipeSection.MoreOptions };
+
+    private static RecipeField[] NatQuestions(RecipeAnswers answers) => IsNat(answers) ? [Gateway, ServerPort] : [];
+
+    private static RecipeField[] CheckQuestions(RecipeAnswers answers) => answers.Get(Check).Length > 0 ? [Receive] : [];
+
+    private static HealthCheck CheckOf(RecipeAnswers answers)
+    {
+        if (answers.Get(Check).Length == 0)
+            return new HealthCheck();
+        var check = new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = answers.Get(Check) };
+        return answers.Get(Receive).Length == 0 ? check : check with { Receive = answers.Get(Receive) };
+    }
+
+    private static PingGroup[] PingGroupsOf(RecipeAnswers answers)
+    {
+        var addresses = answers.Get(Ping).Split([' ', ',', '，'], StringSplitOptions.RemoveEmptyEntries);
+        return addresses is [] ? [] : [new PingGroup { Name = "gateway", Addresses = addresses }];
     }
 
     private static bool IsNat(RecipeAnswers answers) => answers.Forwarding is ForwardingMethod.Masq;

@@ -19,6 +19,8 @@ public abstract class Recipe
     /// <summary>Names its texts: <c>Recipe_</c> plus the key.</summary>
     public abstract string Key { get; }
 
+    public abstract RecipeSketch Sketch { get; }
+
     public virtual bool HasServers => false;
 
     /// <summary>Two running copies would corrupt data, so the recipe asks for fence devices and offers no two-node quorum.</summary>
@@ -36,45 +38,74 @@ public abstract class Recipe
 
     public virtual IReadOnlyList<ForwardingMethod> ForwardingMethods => Enum.GetValues<ForwardingMethod>();
 
-    public IReadOnlyList<RecipeField> Fields(RecipeAnswers answers) =>
-        [.. Questions(answers), .. Fences(answers) ? [RecipeField.BmcUser, RecipeField.BmcPassword] : Array.Empty<RecipeField>()];
+    public IEnumerable<MachineRole> Roles => Enum.GetValues<MachineRole>().Where(role => role switch
+    {
+        MachineRole.Host => true,
+        MachineRole.Witness => OffersWitness,
+        _ => HasServers,
+    });
 
-    public int Voters(RecipeAnswers answers) => Nodes(answers).Count;
+    public IReadOnlyList<RecipeField> Fields(RecipeAnswers answers)
+    {
+        var fields = Questions(answers).ToList();
+        if (answers.SecondPath == SecondPath.Link)
+            fields.Add(RecipeField.Link);
+        if (Fences(answers))
+            fields.AddRange(RecipeField.BmcUser, RecipeField.BmcPassword);
+        return fields;
+    }
 
-    public bool IsTwoNode(RecipeAnswers answers) => Voters(answers) == 2 && !ProtectsData;
+    /// <summary>The rows that this recipe shows and uses. The others are kept for a return to another recipe.</summary>
+    public IEnumerable<RecipeMachine> Rows(RecipeAnswers answers) =>
+        answers.Machines.Where(machine => machine.IsHost || Roles.Contains(machine.Role));
+
+    public bool IsTwoNode(RecipeAnswers answers) => Agents(answers).Count == 2 && !ProtectsData;
 
     /// <summary>The key of a text that says what is still to be answered; null if nothing is.</summary>
     public virtual string? Missing(RecipeAnswers answers)
     {
-        var hosts = Hosts(answers).ToList();
+        var hosts = Hosts(answers);
+        var agents = Agents(answers);
         if (answers.Name.Length == 0 || Fields(answers).Any(f => !f.Optional && answers.Get(f).Length == 0))
             return "New_MissingFields";
-        if (hosts.Count < (HasServers ? 1 : 2) || hosts.Exists(h => !h.Complete) || Witness(answers) is { Blank: false, Complete: false })
+        if (agents.Count == 0 || agents.Exists(machine => !machine.Complete))
             return "New_MissingNodes";
-        if (HasServers && (!Servers(answers).Any() || Servers(answers).Any(s => s.Address.Length == 0 || (NeedsAgents && !s.Complete))))
+        if (hosts.Count < (HasServers ? 1 : 2))
+            return HasServers ? "New_MissingDirector" : "New_MissingHosts";
+        if (hosts.Count > MaxHosts)
+            return "New_TooManyHosts";
+        if (Witnesses(answers).Count > 1)
+            return "New_TooManyWitnesses";
+        if (HasServers && !Servers(answers).Any())
             return NeedsAgents ? "New_MissingServerNames" : "New_MissingServers";
+        if (NeedsAgents && Servers(answers).Any(server => !server.Complete))
+            return "New_MissingServerNames";
+        if (answers.SecondPath == SecondPath.Network && agents.Exists(machine => machine.SecondAddress.Length == 0))
+            return "New_MissingSecond";
         if (Fences(answers) && hosts.Exists(h => h.Bmc.Length == 0))
             return "New_MissingBmc";
         if (!OffersWitness && hosts.Count < 3)
             return "New_MissingThird";
-        return ProtectsData && Voters(answers) < 3 ? "New_MissingVoter" : null;
+        return ProtectsData && agents.Count < 3 ? "New_MissingVoter" : null;
     }
 
-    public ClusterTopology Build(RecipeAnswers answers) => AddService(answers, Safeguards.WithSecondPath(new ClusterTopology
+    public ClusterTopology Build(RecipeAnswers answers)
     {
-        Name = answers.Name,
-        Quorum = IsTwoNode(answers) ? new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = answers.AcceptSplitRisk }
-            : Witness(answers).Blank ? new Quorum()
-            : new Quorum { Policy = QuorumPolicy.Witness, Witness = Witness(answers).Name },
-        Paths = [new HeartbeatPath { Name = Path, Kind = PathKind.Unicast }],
-        Nodes = Nodes(answers),
-        Routing = IsRouted ? new BgpRouting { Daemon = answers.Daemon } : null,
-        FenceDevices = Fences(answers) ? [.. Hosts(answers).Select(host => FenceDevice(host, answers))] : [],
-    }, node => Machines(answers).First(m => m.Name == node.Name).SecondAddress));
+        var cluster = new ClusterTopology
+        {
+            Name = answers.Name,
+            Quorum = QuorumOf(answers),
+            Failback = new Failback { Mode = answers.FailsBack ? FailbackMode.On : FailbackMode.Off },
+            Paths = [new HeartbeatPath { Name = Path, Kind = PathKind.Unicast }],
+            Nodes = [.. Agents(answers).Select(machine => NodeOf(machine, answers))],
+            Routing = IsRouted ? new BgpRouting { Daemon = answers.Daemon } : null,
+            FenceDevices = Fences(answers) ? [.. Hosts(answers).Select(host => FenceDevice(host, answers))] : [],
+        };
+        return AddService(answers, AddSecondPath(answers, cluster));
+    }
 
-    /// <summary>Those that run an agent, in the order of the topology's nodes.</summary>
-    internal IEnumerable<RecipeMachine> Machines(RecipeAnswers answers) =>
-        Hosts(answers).Concat(Servers(answers).Where(s => s.Name.Length > 0)).Append(Witness(answers)).Where(m => !m.Blank);
+    /// <summary>The machines that run an agent, in the order of the topology's nodes.</summary>
+    internal List<RecipeMachine> Agents(RecipeAnswers answers) => [.. Entered(answers).Where(machine => machine.RunsAgent)];
 
     /// <summary>The real servers run resources, so each needs an agent.</summary>
     protected virtual bool NeedsAgents => false;
@@ -83,7 +114,7 @@ public abstract class Recipe
 
     protected abstract ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster);
 
-    protected internal IEnumerable<RecipeMachine> Servers(RecipeAnswers answers) => answers.Servers.Where(s => HasServers && !s.Blank);
+    protected internal IEnumerable<RecipeMachine> Servers(RecipeAnswers answers) => Entered(answers).Where(IsServer);
 
     protected static IpResource Ip(string name, string text) => FieldText.SplitPrefix(text) is (var address, { } length)
         ? new IpResource { Name = name, Address = address, PrefixLength = length }
@@ -110,21 +141,59 @@ public abstract class Recipe
     protected static int Number(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : -1;
 
-    private IEnumerable<RecipeMachine> Hosts(RecipeAnswers answers) => answers.Hosts.Take(MaxHosts).Where(h => !h.Blank);
+    private IEnumerable<RecipeMachine> Entered(RecipeAnswers answers) => Rows(answers).Where(machine => !machine.Blank);
 
-    private RecipeMachine Witness(RecipeAnswers answers) => OffersWitness ? answers.Witness : new();
+    private List<RecipeMachine> Hosts(RecipeAnswers answers) => [.. Entered(answers).Where(machine => machine.IsHost)];
 
-    private bool Fences(RecipeAnswers answers) => OffersFencing && Hosts(answers).Any(h => h.Bmc.Length > 0);
+    private List<RecipeMachine> Witnesses(RecipeAnswers answers) => [.. Entered(answers).Where(m => m.Role == MachineRole.Witness)];
 
-    private List<Node> Nodes(RecipeAnswers answers) =>
-    [
-        .. Hosts(answers).Select((host, i) => Node(host, NodeRole.Director) with { Priority = i == 0 ? 110 : 100 }),
-        .. Servers(answers).Where(s => s.Name.Length > 0).Select(s => Node(s, NodeRole.RealServer)),
-        .. Witness(answers).Blank ? [] : new[] { Node(Witness(answers), NodeRole.Member) },
-    ];
+    private bool IsServer(RecipeMachine machine) => HasServers && machine.IsServer;
 
-    private static Node Node(RecipeMachine machine, NodeRole role) =>
-        new() { Name = machine.Name, Roles = [role], Addresses = [new NodeAddress(Path, machine.Address)] };
+    private bool Fences(RecipeAnswers answers) => OffersFencing && Hosts(answers).Exists(h => h.Bmc.Length > 0);
+
+    private Quorum QuorumOf(RecipeAnswers answers)
+    {
+        if (IsTwoNode(answers))
+            return new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = answers.AcceptSplitRisk };
+        if (Witnesses(answers) is [var witness])
+            return new Quorum { Policy = QuorumPolicy.Witness, Witness = witness.Name };
+        return new Quorum();
+    }
+
+    private Node NodeOf(RecipeMachine machine, RecipeAnswers answers)
+    {
+        var node = new Node { Name = machine.Name, Roles = [.. RolesOf(machine)], Addresses = [new NodeAddress(Path, machine.Address)] };
+        var isPreferred = machine == Hosts(answers).FirstOrDefault();
+        return isPreferred ? node with { Priority = 110 } : node;
+    }
+
+    private IEnumerable<NodeRole> RolesOf(RecipeMachine machine)
+    {
+        if (machine.IsHost)
+            yield return NodeRole.Director;
+        if (IsServer(machine))
+            yield return NodeRole.RealServer;
+        if (machine.Role == MachineRole.Witness)
+            yield return NodeRole.Member;
+    }
+
+    private ClusterTopology AddSecondPath(RecipeAnswers answers, ClusterTopology cluster) => answers.SecondPath switch
+    {
+        SecondPath.Link => AddLink(answers.Get(RecipeField.Link), cluster),
+        SecondPath.Network => Safeguards.WithSecondPath(cluster, node => Agents(answers).First(m => m.Name == node.Name).SecondAddress),
+        _ => cluster,
+    };
+
+    /// <summary>Only the hosts are on the link. Unless the other nodes say so, they warn that its interface is missing.</summary>
+    private static ClusterTopology AddLink(string name, ClusterTopology cluster)
+    {
+        var absent = new Dictionary<string, string>(StringComparer.Ordinal) { [name] = LocalInterfaces.None };
+        return cluster with
+        {
+            Paths = [.. cluster.Paths, new HeartbeatPath { Name = "second", Kind = PathKind.Broadcast, Interface = name }],
+            Nodes = [.. cluster.Nodes.Select(node => node.Roles.Contains(NodeRole.Director) ? node : node with { Interfaces = absent })],
+        };
+    }
 
     private static FenceDevice FenceDevice(RecipeMachine host, RecipeAnswers answers) =>
         Safeguards.Ipmi(host.Name, host.Bmc, answers.Get(RecipeField.BmcUser), answers.Get(RecipeField.BmcPassword));

@@ -9,13 +9,13 @@ public sealed class RecipeAnswers
 
     public string Name { get; set => field = value.Trim(); } = "";
 
-    /// <summary>The nodes that may run the service, the preferred one first.</summary>
-    public List<RecipeMachine> Hosts { get; } = [new(), new()];
+    /// <summary>The first host is preferred. Blank rows do not count.</summary>
+    public List<RecipeMachine> Machines { get; } =
+        [new(MachineRole.Host), new(MachineRole.Host), new(MachineRole.Server), new(MachineRole.Server), new(MachineRole.Witness)];
 
-    /// <summary>Real servers. Those with a name run an agent and vote.</summary>
-    public List<RecipeMachine> Servers { get; } = [new(), new()];
+    public SecondPath SecondPath { get; set; }
 
-    public RecipeMachine Witness { get; } = new();
+    public bool FailsBack { get; set; }
 
     public ForwardingMethod Forwarding { get; set; } = ForwardingMethod.Gate;
 

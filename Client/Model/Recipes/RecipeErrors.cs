@@ -21,7 +21,7 @@ public sealed class RecipeErrors(Recipe recipe, RecipeAnswers answers, FormProbl
     public IReadOnlyList<ValidationProblem> OfSecondAddress(RecipeMachine machine) =>
         [.. errors.At(Node(machine) + "/addresses"), .. errors.Under(Node(machine) + "/addresses/1")];
 
-    private string Node(RecipeMachine machine) => $"/nodes/{recipe.Machines(answers).ToList().IndexOf(machine)}";
+    private string Node(RecipeMachine machine) => $"/nodes/{recipe.Agents(answers).IndexOf(machine)}";
 
     /// <summary>The VIP's question comes first and covers its whole resource, so a later question takes precedence.</summary>
     private RecipeField? QuestionOf(string place) =>

@@ -10,10 +10,16 @@ public sealed record RecipeField(string Key, string Fills, string Example = "")
     public static readonly RecipeField Export = new("Export", "*/device", "192.0.2.30:/html");
     public static readonly RecipeField DocumentRoot = new("DocumentRoot", "*/directory") { Default = "/var/www/html" };
     public static readonly RecipeField Unit = new("Unit", "*/unit") { Default = "apache2" };
-    public static readonly RecipeField BmcUser = new("BmcUser", "*/username");
-    public static readonly RecipeField BmcPassword = new("BmcPassword", "*/password") { Secret = true };
+    public static readonly RecipeField BmcUser = new("BmcUser", "*/username") { Section = RecipeSection.Machines };
+    public static readonly RecipeField BmcPassword = new("BmcPassword", "*/password") { Secret = true, Section = RecipeSection.Machines };
+    public static readonly RecipeField Link = new("Link", "/paths/*/interface") { Default = "eth1", Section = RecipeSection.Machines };
 
     public string Default { get; init; } = "";
+
+    public RecipeSection Section { get; init; }
+
+    /// <summary>The answers to choose from, each named by the text <c>RecipeChoice_</c> plus the answer. Empty for a text box.</summary>
+    public IReadOnlyList<string> Choices { get; init; } = [];
 
     public bool Optional { get; init; }
 

@@ -1,8 +1,10 @@
 namespace ClusterPortal.Client.Model.Recipes;
 
-/// <summary>One row of a recipe's machine list.</summary>
-public sealed class RecipeMachine
+/// <summary>One row of a recipe's table of machines.</summary>
+public sealed class RecipeMachine(MachineRole role)
 {
+    public MachineRole Role { get; set; } = role;
+
     /// <summary>As in <c>uname -n</c>.</summary>
     public string Name { get; set => field = value.Trim(); } = "";
 
@@ -13,6 +15,12 @@ public sealed class RecipeMachine
 
     /// <summary>The address of its IPMI controller, for recipes that fence.</summary>
     public string Bmc { get; set => field = value.Trim(); } = "";
+
+    public bool IsHost => Role is MachineRole.Host or MachineRole.HostAndServer;
+
+    public bool IsServer => Role is MachineRole.Server or MachineRole.HostAndServer;
+
+    public bool RunsAgent => Role != MachineRole.Server || Name.Length > 0;
 
     public bool Blank => Name.Length + Address.Length == 0;
 

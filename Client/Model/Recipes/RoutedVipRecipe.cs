@@ -7,6 +7,8 @@ public sealed class RoutedVipRecipe : Recipe
 {
     public override string Key => "RoutedVip";
 
+    public override RecipeSketch Sketch => new("route", "server");
+
     public override bool IsRouted => true;
 
     /// <summary>A routed VIP is a host route, so the prefix length of an IPv4 network is dropped. An invalid one stays an error.</summary>

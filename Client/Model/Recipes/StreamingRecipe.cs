@@ -16,6 +16,8 @@ public sealed class StreamingRecipe : Recipe
 
     public override string Key => "Streaming";
 
+    public override RecipeSketch Sketch => new("users", "database", "database");
+
     public override bool ProtectsData => true;
 
     public override bool OffersWitness => false;

@@ -9,6 +9,8 @@ public sealed class VirtualMacRecipe : Recipe
 
     public override string Key => "VirtualMac";
 
+    public override RecipeSketch Sketch => new("network", "server");
+
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) =>
         [RecipeField.Vip, RecipeField.Interface, Mac, TestedPort];
 

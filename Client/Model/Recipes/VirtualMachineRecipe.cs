@@ -12,6 +12,8 @@ public sealed class VirtualMachineRecipe : Recipe
 
     public override string Key => "VirtualMachine";
 
+    public override RecipeSketch Sketch => new("users", "monitor", "hard-drive");
+
     public override bool ProtectsData => true;
 
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [Guest, Config, Device, Mount];

@@ -7,6 +7,8 @@ public sealed class WebNfsRecipe : Recipe
 {
     public override string Key => "WebNfs";
 
+    public override RecipeSketch Sketch => new("users", "globe", "folder");
+
     public override bool OffersFencing => true;
 
     internal static Resource[] WebServer(RecipeAnswers answers) =>

@@ -46,6 +46,18 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
             outage with { Cause = WithoutSecrets(outage.Cause, there), Change = preceding.GetValueOrDefault(outage.StartedAt) };
     }
 
+    /// <summary>For each subject, in their order, how each of the periods was spent.</summary>
+    internal async Task<List<IReadOnlyList<ServedTime>>> ByPeriodAsync(LiveCluster cluster,
+        IReadOnlyList<(SubjectKind Kind, string Name)> subjects, IReadOnlyList<TimeRange> periods, CancellationToken cancellationToken)
+    {
+        var stored = await store.ReadAsync(cluster.Head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], cancellationToken);
+        var spans = stored.ToLookup(span => span.KindAndName);
+        var now = time.GetUtcNow();
+        var kept = Until(at: null, now);
+        var down = Down(cluster, now);
+        return [.. subjects.Select(subject => AvailabilitySum.ByPeriod([.. spans[subject]], kept, down.Contains(subject), periods))];
+    }
+
     internal static TimeRange Until(DateTimeOffset? at, DateTimeOffset now)
     {
         var from = now.AddDays(-ClusterAvailability.Days);

@@ -12,21 +12,37 @@ internal static class AvailabilitySum
     public static ServiceAvailability Of(
         (SubjectKind Kind, string Name) subject, IReadOnlyList<AvailabilitySpan> stored, TimeRange range, bool isDown)
     {
-        var spans = stored.All(span => span.IsFromEvents) ? [] : CountedSpans.Of(stored, range, isDown);
-        var gaps = SpanRun.Of(spans.Where(span => span.State == ServedState.NotServed));
-        var (verified, watched) = (SpanRun.Of(spans.Where(span => span.State != ServedState.Unverified)), SpanRun.Of(spans));
+        var spans = Counted(stored, range, isDown);
         var outages = Incidents.Of(subject, spans, range.To).FindAll(one => one.DowntimeMs > 0).ConvertAll(AsOutage);
         var lastDay = Enumerable.Range(-ClusterAvailability.Slices, ClusterAvailability.Slices)
-            .Select(i => Within(range.To + (i * Slice), range.To + ((i + 1) * Slice)));
-        return new(subject.Kind, subject.Name, Within(range.From, range.To), [.. lastDay], outages.Count, outages)
+            .Select(i => new TimeRange(range.To + (i * Slice), range.To + ((i + 1) * Slice)));
+        var sums = Sum(spans, [range, .. lastDay]);
+        return new(subject.Kind, subject.Name, Total: sums[0], LastDay: sums[1..], outages.Count, outages)
         {
             PlannedCount = outages.Count(one => one.Planned),
         };
+    }
 
-        ServedTime Within(DateTimeOffset from, DateTimeOffset to)
+    /// <summary>How each of the periods was spent. What lies outside the range counts as not watched.</summary>
+    public static IReadOnlyList<ServedTime> ByPeriod(
+        IReadOnlyList<AvailabilitySpan> stored, TimeRange range, bool isDown, IEnumerable<TimeRange> periods) =>
+        Sum(Counted(stored, range, isDown), periods);
+
+    private static List<AvailabilitySpan> Counted(IReadOnlyList<AvailabilitySpan> stored, TimeRange range, bool isDown) =>
+        stored.All(span => span.IsFromEvents) ? [] : CountedSpans.Of(stored, range, isDown);
+
+    private static List<ServedTime> Sum(List<AvailabilitySpan> spans, IEnumerable<TimeRange> periods)
+    {
+        var gaps = SpanRun.Of(spans.Where(span => span.State == ServedState.NotServed));
+        var verified = SpanRun.Of(spans.Where(span => span.State != ServedState.Unverified));
+        var watched = SpanRun.Of(spans);
+        return [.. periods.Select(Within)];
+
+        ServedTime Within(TimeRange period)
         {
-            var (down, known, all) = (SpanRun.Ms(gaps, from, to), SpanRun.Ms(verified, from, to), SpanRun.Ms(watched, from, to));
-            return new(known - down, down, all - known);
+            var down = SpanRun.Ms(gaps, period.From, period.To);
+            var known = SpanRun.Ms(verified, period.From, period.To);
+            return new(known - down, down, SpanRun.Ms(watched, period.From, period.To) - known);
         }
     }
 

@@ -35,25 +35,39 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         return Answers.Ok(await reading.Page.WaitAsync(cancellationToken));
     }
 
+    /// <summary>All that are kept, newest first. Pass those that a user gets through <see cref="ExplainAsync"/>.</summary>
+    /// <param name="subject">The name of a group or virtual service; empty for all.</param>
+    internal async Task<List<Incident>> ListAsync(
+        LiveCluster cluster, string subject, DateTimeOffset? at, CancellationToken cancellationToken)
+    {
+        var spans = await store.OutagesAsync(cluster.Head.Id, cancellationToken);
+        var now = time.GetUtcNow();
+        var range = AvailabilityService.Until(at, now);
+        var down = AvailabilityService.Down(cluster, now);
+        return Incidents.Shared(spans.GroupBy(span => span.KindAndName)
+            .Where(own => subject.Length == 0 || own.Key.Name == subject)
+            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), range.To)));
+    }
+
+    /// <summary>Adds the change that preceded each, and masks secrets.</summary>
+    internal async Task<IReadOnlyList<Incident>> ExplainAsync(
+        LiveCluster cluster, IReadOnlyList<Incident> incidents, CancellationToken cancellationToken)
+    {
+        var preceding = await changes.BeforeAsync(cluster.Head.Id, incidents.Select(one => one.StartedAt), cancellationToken);
+        return [.. incidents.Select(one => one with
+        {
+            Cause = AvailabilityService.WithoutSecrets(one.Cause, cluster),
+            Change = preceding.GetValueOrDefault(one.StartedAt),
+        })];
+    }
+
     private async Task<IncidentPage> PageAsync(LiveCluster cluster, IncidentQuery query, long before)
     {
-        var spans = await store.OutagesAsync(cluster.Head.Id, CancellationToken.None);
-        var now = time.GetUtcNow();
-        var (range, down) = (AvailabilityService.Until(query.At, now), AvailabilityService.Down(cluster, now));
-        var all = Incidents.Shared(spans.GroupBy(span => span.KindAndName)
-            .Where(own => string.IsNullOrEmpty(query.Subject) || own.Key.Name == query.Subject)
-            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), range.To)));
+        var all = await ListAsync(cluster, query.Subject ?? "", query.At, CancellationToken.None);
         var rest = all.FindAll(one => one.Planned == (query.Planned ?? one.Planned) && Incidents.Place(one) < before);
-        var page = rest.Take(query.Limit).ToList();
-        var preceding = await changes.BeforeAsync(cluster.Head.Id, page.Select(one => one.StartedAt), CancellationToken.None);
-        return new(
-            page.ConvertAll(one => one with
-            {
-                Cause = AvailabilityService.WithoutSecrets(one.Cause, cluster),
-                Change = preceding.GetValueOrDefault(one.StartedAt),
-            }),
-            rest.Count > page.Count ? Incidents.Place(page[^1]).ToString(CultureInfo.InvariantCulture) : null,
-            all.Count(one => !one.Planned), all.Count(one => one.Planned));
+        var page = await ExplainAsync(cluster, [.. rest.Take(query.Limit)], CancellationToken.None);
+        var cursor = rest.Count > page.Count ? Incidents.Place(page[^1]).ToString(CultureInfo.InvariantCulture) : null;
+        return new(page, cursor, all.Count(one => !one.Planned), all.Count(one => one.Planned));
     }
 
     private sealed record Reading(IncidentQuery Query, long At, Task<IncidentPage> Page);

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.History;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -83,6 +84,54 @@ public sealed class FakePortal : IPortal
 
     public Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(cluster == "fresh" ? new([], null, 0, 0) : SamplesServed.Incidents(query, query.At ?? Now)));
+
+    /// <value>Besides the samples.</value>
+    public List<Incident> MoreIncidents { get; } = [];
+
+    public int HistoryReads { get; private set; }
+
+    public Task<Answer<IncidentSelection>> FindIncidents(
+        string cluster, IncidentFilter filter, TimeRange range, CancellationToken cancellationToken = default)
+    {
+        HistoryReads++;
+        return Task.FromResult(Answers.Ok(filter.Apply(IncidentsOf(cluster), range)));
+    }
+
+    public Task<Answer<IReadOnlyList<AvailabilityRow>>> AvailabilityByPeriod(string cluster,
+        IReadOnlyList<(SubjectKind Kind, string Name)> subjects, IReadOnlyList<TimeRange> periods,
+        CancellationToken cancellationToken = default)
+    {
+        var times = periods.Select(period => cluster == "fresh" ? new(0, 0, 0) : Spent(period)).ToList();
+        var rows = subjects.Select(subject => new AvailabilityRow(subject.Kind, subject.Name, times));
+        return Task.FromResult(Answers.Ok<IReadOnlyList<AvailabilityRow>>([.. rows]));
+
+        ServedTime Spent(TimeRange period)
+        {
+            var within = IncidentsOf(cluster).Where(one => one.StartedAt >= period.From && one.StartedAt < period.To);
+            var down = within.Sum(one => one.DowntimeMs ?? 0);
+            return new((long)(period.To - period.From).TotalMilliseconds - down, down, 0);
+        }
+    }
+
+    public MailForm Mail { get; set; } = new() { Port = "587", Security = "starttls" };
+
+    public Task<Answer<bool>> HasMailServer(CancellationToken cancellationToken = default) =>
+        Task.FromResult(Answers.Ok(Mail.Host.Length > 0));
+
+    public Task<Answer<MailForm>> ReadMailServer(CancellationToken cancellationToken = default) => Task.FromResult(Answers.Ok(Mail));
+
+    public Task<Answer<bool>> SaveMailServer(MailForm form, string password, CancellationToken cancellationToken = default)
+    {
+        Mail = form with { HasPassword = password.Length > 0 };
+        return Give($"save mail {form.Host}:{form.Port} {password}", true);
+    }
+
+    public Task<Answer<bool>> RemoveMailServer(long version, CancellationToken cancellationToken = default) =>
+        Give($"remove mail {version}", true);
+
+    public Task<Answer<RecipientTest>> TestMailServer(
+        MailForm form, string password, string recipient, CancellationToken cancellationToken = default) =>
+        Give($"test mail {form.Host} {recipient}", new RecipientTest(recipient, Delivered: true, Error: null));
 
     public Task<Answer<TrafficHistory>> Traffic(
         string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
@@ -277,6 +326,13 @@ public sealed class FakePortal : IPortal
             new(2, Now.AddDays(-1), "token of ada", AuditAction.Enroll, "web-pair", "web1", "ok"),
             new(1, Now.AddDays(-2), "ada", AuditAction.CreateUser, null, "li as operator", "ok"),
         ]);
+
+    private List<Incident> IncidentsOf(string cluster)
+    {
+        var unplanned = SamplesServed.Incidents(new(IncidentQuery.MostLimit), Now).Incidents;
+        var planned = SamplesServed.Incidents(new(1, Planned: true), Now).Incidents[0] with { Planned = true };
+        return cluster == "fresh" ? [] : [.. unplanned.Append(planned).Concat(MoreIncidents).OrderByDescending(one => one.StartedAt)];
+    }
 
     private ClusterStatus? Find(string cluster) => Others.Prepend(Status).FirstOrDefault(s => s.Cluster.Name == cluster);
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Data;
 using Microsoft.Extensions.Configuration;
 
 namespace ClusterPortal.Server.Tests.Mail;
@@ -25,11 +26,29 @@ public sealed class MailSenderTests
         Assert.DoesNotContain("nobody@example.net", exim.Queue(), StringComparison.Ordinal);
     }
 
+    /// <summary>Any other exception would end the alerts of the cluster for good.</summary>
+    [Fact]
+    public void A_wrong_mail_setting_is_a_reason_like_any_other()
+    {
+        var settings = new MailSettings(new ConfigurationBuilder().AddInMemoryCollection([new("Mail:Port", "smtp")]).Build());
+        Assert.Contains("Mail:Port", Assert.Throws<AlertException>(settings.Read).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_refusal_that_quotes_the_login_loses_the_password()
+    {
+        var server = MailServer.None with { User = "portal", Password = "geheim" };
+        Assert.Equal("535 *** *** ***", MailSender.WithoutPassword("535 geheim Z2VoZWlt AHBvcnRhbABnZWhlaW0=", server));
+    }
+
     private static async Task<string> RefusalAsync(Exim exim, int port, string security, string password) =>
         (await Assert.ThrowsAsync<AlertException>(() => SendAsync(exim, port, security, password, "nobody@example.net"))).Message;
 
     private static Task SendAsync(Exim exim, int port, string security, string password, string to) =>
-        new MailSender(new ConfigurationBuilder().AddInMemoryCollection(new Dictionary<string, string?>(StringComparer.Ordinal)
+        MailSender.SendThroughAsync(Settings(exim, port, security, password).Read(), to, Alert, CancellationToken.None);
+
+    private static MailSettings Settings(Exim exim, int port, string security, string password) =>
+        new(new ConfigurationBuilder().AddInMemoryCollection(new Dictionary<string, string?>(StringComparer.Ordinal)
         {
             ["Mail:Server"] = exim.Address.ToString(),
             ["Mail:Port"] = port.ToString(CultureInfo.InvariantCulture),
@@ -37,5 +56,5 @@ public sealed class MailSenderTests
             ["Mail:Security"] = security,
             ["Mail:User"] = "portal",
             ["Mail:Password"] = password,
-        }).Build()).SendAsync(to, Alert, CancellationToken.None);
+        }).Build());
 }

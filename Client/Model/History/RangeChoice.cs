@@ -1,0 +1,9 @@
+namespace ClusterPortal.Client.Model.History;
+
+public enum RangeChoice
+{
+    Day,
+    Week,
+    Month,
+    Dates,
+}
