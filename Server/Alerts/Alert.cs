@@ -11,12 +11,12 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
     /// <value>One for each line, except for lines that a portal before 0.3.0 queued.</value>
     public IReadOnlyList<Notice> Notices { get; init; } = [];
 
-    /// <summary>For people. Chat services cut long messages, so of several lines only a critical first one has its details.</summary>
+    /// <summary>For people. Chat services cut long messages, so of several lines only the first has all its details.</summary>
     public string Text() => string.Join('\n', Notices switch
     {
         [var only] => [.. Lines, .. Cause(only), .. Details(only)],
-        [{ Severity: Notice.Critical } first, ..] when Notices.Count == Lines.Count =>
-            [.. Cause(first), Lines[0], .. Details(first), "Also:", .. Shortened([.. Lines.Skip(1)], MostLines)],
+        [{ State: not Notice.Event } first, ..] when Notices.Count == Lines.Count =>
+            [.. Cause(first), Lines[0], .. Details(first), "Also:", .. Shortened([.. Lines.Zip(Notices, Brief).Skip(1)], MostLines)],
         _ => Shortened(Lines, MostLines).Concat(Notices.Take(1).Select(n => n.Link)),
     });
 
@@ -24,6 +24,10 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
         lines.Count <= most ? lines : lines.Take(most).Append(FormattableString.Invariant($"and {lines.Count - most} more"));
 
     private static string[] Cause(Notice notice) => notice.Cause is { } cause ? ["Cause: " + cause.ReplaceLineEndings(" ")] : [];
+
+    /// <summary>A move keeps its downtime and its link.</summary>
+    private static string Brief(string line, Notice notice) =>
+        notice.To is null ? line : string.Join('\n', Details(notice).Prepend(line));
 
     private static IEnumerable<string> Details(Notice notice)
     {

@@ -20,8 +20,11 @@ public static class AlertConditions
     {
         var view = ClusterView.Of(status, now);
         var silencing = new Silencing(view, now);
-        return [.. view.Problems.Where(p => p.Severity > ProblemSeverity.Info && only?.Contains(p.Key) != false && IsFault(p, view))
-            .Select(p => Of(p, view, silenceSeconds) with { Silenced = silencing.Covers(p) })];
+        var faults = view.Problems.Where(p => p.Severity > ProblemSeverity.Info && only?.Contains(p.Key) != false && IsFault(p, view))
+            .ToList();
+        var roots = RootCause.Of(faults).SelectMany(root => root.Consequences, (root, effect) => (effect.Key, root.Problem))
+            .ToDictionary(StringComparer.Ordinal);
+        return faults.ConvertAll(p => Of(p, roots.GetValueOrDefault(p.Key), view, silenceSeconds) with { Silenced = silencing.Covers(p) });
     }
 
     private static bool IsFault(ClusterProblem problem, ClusterView view) => KindOf(problem) switch
@@ -52,17 +55,21 @@ public static class AlertConditions
         alert.Item is null && alert.Kind == problem.Code && alert.Subject == problem.Subject
         && alert.Data.TryGetValue("warning", out var warning) && WarningDescriptors.Of(warning).ItemOf(warning) == problem.Item);
 
-    private static ClusterAlert Of(ClusterProblem problem, ClusterView view, int silenceSeconds)
+    /// <param name="root">The fault that the problem follows from, if any.</param>
+    private static ClusterAlert Of(ClusterProblem problem, ClusterProblem? root, ClusterView view, int silenceSeconds)
     {
         var (kind, warning) = (KindOf(problem), problem.Data.GetValueOrDefault("warning"));
-        var causes = problem.Causes.Take(MostCauses).Select(key => view.Problems.First(p => p.Key == key).Message);
+        var causes = problem.Causes.Take(MostCauses).Select(key => view.Problems.First(p => p.Key == key).Message).ToList();
+        if (problem.Code is ProblemCode.NodePartitioned or ProblemCode.NoQuorum && view.DrillAt(view.Status.At) is { } drill)
+            causes.Insert(0, $"The drill \"{drill}\" is running.");
         (string Name, string? Value)[] data =
         [
             ("reason", warning is null ? kind : NodeFault), ("subject", problem.Subject), ("nodes", string.Join(", ", problem.Nodes)),
             ("item", IsOpenWithoutItem(problem, view) ? null : problem.Item),
             ("severity", problem.Severity == ProblemSeverity.Critical ? Notice.Critical : Notice.Warning),
             ("message", problem.Message), ("remedy", problem.Remedy.Message),
-            ("cause", problem.Causes.Count > 0 ? string.Join(' ', causes) : null),
+            ("cause", causes.Count > 0 ? string.Join(' ', causes) : null),
+            ("follows", root is null ? null : ClusterProblem.KeyOf(KindOf(root), root.Subject, root.Item)),
             ("since", problem.Since.ToString("O", CultureInfo.InvariantCulture)),
             ("fault", warning is null ? null : kind), ("warning", warning), ("waiting", problem.Data.GetValueOrDefault("waiting")),
             ("seconds", kind == ProblemCode.ClusterSilent ? silenceSeconds.ToString(CultureInfo.InvariantCulture) : null),

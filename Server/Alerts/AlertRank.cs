@@ -15,6 +15,19 @@ internal static class AlertRank
     public static bool Leads(this ClusterAlert alert) =>
         !alert.Silenced && alert.Severity() == Notice.Critical && alert.Kind != ProblemCode.NodeLost;
 
-    /// <summary>Sort key: what clients feel comes first.</summary>
-    public static int Of(ClusterAlert alert) => !alert.Leads() ? 2 : ClientOutcome.IsOutage(alert.Kind) ? 0 : 1;
+    /// <summary>Its message also tells of the failover that it caused, and its end of the failback.</summary>
+    public static bool TakesEvents(this ClusterAlert alert) => alert.Leads()
+        || (!alert.Silenced && alert.Kind is ProblemCode.NodeLost or ProblemCode.GroupFailed or ProblemCode.ConditionFailed);
+
+    /// <summary>The same for a fault and for all that follows from it.</summary>
+    public static string Incident(this ClusterAlert alert) =>
+        alert.Data.GetValueOrDefault("follows") ?? ClusterProblem.KeyOf(alert.Kind, alert.Subject, alert.Item);
+
+    /// <summary>Sort key: what clients feel comes first, and among warnings the cause.</summary>
+    public static int Of(ClusterAlert alert)
+    {
+        if (alert.Leads())
+            return ClientOutcome.IsOutage(alert.Kind) ? 0 : 1;
+        return alert.Data.ContainsKey("follows") ? 3 : 2;
+    }
 }

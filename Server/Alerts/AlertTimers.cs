@@ -20,8 +20,8 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
 
     private StateMark _seen;
 
-    /// <value>At the last look, an outage was about to be sent, or its end.</value>
-    public bool IsOutagePending { get; private set; }
+    /// <value>At the last look, a message that takes events along was about to be sent.</value>
+    public bool HoldsEvents { get; private set; }
 
     private int SecondsToResolve => Math.Min(holdSeconds, MostSecondsToResolve);
 
@@ -43,11 +43,11 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
             .Select(a => Counted(a, opens: true)).ToList();
         var ending = open.ExceptBy(faults.Select(Key), Key).Where(a => AlertRecovery.IsShown(a, status, now))
             .Select(a => Counted(a, opens: false)).ToList();
-        IsOutagePending = opening.Concat(ending).Any(c => c.Alert.Leads() && c.Seconds <= holdSeconds);
+        HoldsEvents = opening.Concat(ending).Any(c => c.Alert.TakesEvents() && c.Seconds <= holdSeconds);
         return
         [
             .. Opening(opening).Select(c => c.Alert).OrderBy(AlertRank.Of).Select(a => (a, true)),
-            .. Ending(ending, open.Any(AlertRank.Leads)).Select(c => c.Alert).OrderBy(AlertRank.Of).Select(a => (a, false)),
+            .. Ending(ending, open).Select(c => c.Alert).OrderBy(AlertRank.Of).Select(a => (a, false)),
         ];
 
         Change Counted(ClusterAlert alert, bool opens)
@@ -79,13 +79,25 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
         var leading = changes.FindAll(c => c.Alert.Leads() && c.Seconds == holdSeconds);
         if (leading.Exists(c => c.Overdue > 0))
             return changes.FindAll(c => c.Overdue > 0 || c.Seconds == holdSeconds);
-        return changes.FindAll(c => c.Overdue > (leading.Count > 0 ? holdSeconds : 0));
+        var wait = leading.Count > 0 ? holdSeconds : 0;
+        var due = changes.Where(c => c.Overdue > wait).Select(c => c.Alert.Incident()).ToHashSet(StringComparer.Ordinal);
+        return changes.FindAll(c => c.Overdue > wait || GoesAlong(c));
+
+        bool GoesAlong(Change change) => change.Seconds == holdSeconds && !change.Alert.Leads() && due.Contains(change.Alert.Incident());
     }
 
-    /// <summary>The parts of an outage recover one after the other, so their ends wait for each other for at most a hold.</summary>
-    private List<Change> Ending(List<Change> changes, bool isOutage) =>
-        isOutage && changes.Exists(c => c.Overdue <= 0) && changes.TrueForAll(c => c.Overdue <= holdSeconds) ? []
-            : changes.FindAll(c => c.Overdue > 0);
+    /// <summary>The parts of an incident recover one after the other, so their ends wait for each other for at most a hold.</summary>
+    private List<Change> Ending(List<Change> changes, IReadOnlyList<ClusterAlert> open)
+    {
+        var ended = changes.FindAll(c => c.Overdue > 0);
+        if (open.Any(AlertRank.Leads))
+            return IsOver(ended, changes.Count) ? ended : [];
+        var parts = open.ToLookup(AlertRank.Incident, StringComparer.Ordinal);
+        return [.. ended.GroupBy(c => c.Alert.Incident(), StringComparer.Ordinal)
+            .Where(incident => IsOver([.. incident], parts[incident.Key].Count())).SelectMany(incident => incident)];
+    }
+
+    private bool IsOver(List<Change> ended, int parts) => ended.Count == parts || ended.Exists(c => c.Overdue > holdSeconds);
 
     /// <param name="Seconds">How long it has to last.</param>
     /// <param name="Overdue">How many looks it has lasted beyond that.</param>

@@ -69,26 +69,29 @@ public sealed partial class AlertWatch(
         {
             var (cluster, open) = alike.Key;
             var isOutage = alike.Concat(cluster.Snapshots.Now.Alerts.Open).Any(AlertRank.Leads);
-            if (isOutage && await StoreAsync(cluster, [.. alike], open, isOutage, cancellationToken))
-                continue;
-            foreach (var alert in alike) // also so that one odd alert or event cannot hold back an outage
-                await StoreAsync(cluster, [alert], open, isOutage: false, cancellationToken);
+            foreach (var incident in alike.GroupBy(alert => isOutage ? "" : alert.Incident(), StringComparer.Ordinal))
+            {
+                if (await StoreAsync(cluster, [.. incident], open, incident.Any(AlertRank.TakesEvents), cancellationToken))
+                    continue;
+                foreach (var alert in incident) // one odd alert or event must not hold back the others
+                    await StoreAsync(cluster, [alert], open, withEvents: false, cancellationToken);
+            }
         }
     }
 
     /// <summary>As one message.</summary>
     private async Task<bool> StoreAsync(
-        LiveCluster cluster, List<ClusterAlert> alerts, bool open, bool isOutage, CancellationToken cancellationToken)
+        LiveCluster cluster, List<ClusterAlert> alerts, bool open, bool withEvents, CancellationToken cancellationToken)
     {
         try
         {
             var (head, now) = (cluster.Head, time.GetUtcNow());
-            var leads = isOutage && alerts[0].Leads();
+            var leads = alerts[0].Leads();
             cluster.Happened(await store.SetAsync(head, open && leads ? _notices.WithEffects(head.Name, alerts) : alerts, open,
                 Recipient.KeysOf(head.Topology),
                 stored => open ? _notices.Firing(head.Name, stored)
                     : _notices.Resolved(head.Name, stored, now.AddSeconds(-_timers[head.Id].SecondsGone(stored))),
-                leads ? Describing(cluster) : null, cancellationToken));
+                withEvents ? Describing(cluster) : null, cancellationToken));
             return true;
         }
         catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
@@ -98,10 +101,10 @@ public sealed partial class AlertWatch(
         }
     }
 
-    /// <summary>Events wait for the message of an outage, or of its end, for at most two holds.</summary>
+    /// <summary>Events wait for the message of an incident, or of its end, for at most two holds.</summary>
     private async Task QueueEventsAsync(CancellationToken cancellationToken)
     {
-        Guid[] held = [.. _timers.Where(timers => timers.Value.IsOutagePending).Select(timers => timers.Key)];
+        Guid[] held = [.. _timers.Where(timers => timers.Value.HoldsEvents).Select(timers => timers.Key)];
         foreach (var id in await deliveries.DueAsync(held, TimeSpan.FromSeconds(2 * _hold), cancellationToken))
         {
             var cluster = live.Find(id);

@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -11,7 +12,7 @@ internal sealed class FailoverNotices(IAlertWording words)
 
     public IEnumerable<Notice> Of(IEnumerable<Arrival> arrivals, ClusterStatus status, Silencing silencing) => arrivals
         .Where(a => IsNews(a, status) && !silencing.Covers(a.Story.From) && (a.IsFault || !silencing.Covers(a.Story.To)))
-        .GroupBy(a => (a.Story.From, a.Story.To, a.Story.Cause, a.Turn)).Select(together => Of([.. together], status.Cluster.Name));
+        .GroupBy(a => (a.Story.From, a.Story.To, a.Story.Cause, a.Turn)).Select(together => Of([.. together], status));
 
     /// <summary>A start in place is news only after an outage that was too short for an alert of its own.</summary>
     private static bool IsNews(Arrival arrival, ClusterStatus status) => arrival.Story.Cause != OrderCause.FirstStart
@@ -20,8 +21,9 @@ internal sealed class FailoverNotices(IAlertWording words)
 
     private static bool IsUnplanned(Arrival arrival) => arrival.IsFault || arrival.Story.Cause == OrderCause.Condition;
 
-    private Notice Of(List<Arrival> together, string cluster)
+    private Notice Of(List<Arrival> together, ClusterStatus status)
     {
+        var cluster = status.Cluster.Name;
         var (first, story, groups) = (together[0], together[0].Story, together.ConvertAll(a => a.Story.Group));
         var addresses = together.SelectMany(a => a.Story.Addresses).ToList();
         var what = (groups.Count == 1 ? "Group " : "Groups ") + Some(groups) + (addresses.Count > 0 ? $" ({Some(addresses)})" : "");
@@ -33,14 +35,21 @@ internal sealed class FailoverNotices(IAlertWording words)
         var worst = together.MaxBy(a => a.Story.DowntimeMs)!.Story;
         return new(id, Notice.Event, kind, severity, string.Join(", ", groups), summary, story.StartedAt)
         {
-            Cause = words.Cause(story)
-                + (first.FailedCondition is { } failed ? $" {failed.Said("condition")} on {failed.Node}: {failed.Said("detail")}" : ""),
+            Cause = Cause(first, status),
             From = story.From,
             To = story.To,
             DowntimeMs = worst.DowntimeMs is { } ms ? (long)Math.Round(ms) : null,
             DowntimeMeasured = worst.DowntimeMs is null ? null : worst.ClientGapMs is not null,
             Link = FormattableString.Invariant($"{words.Link(cluster)}/failover/{story.Id}"),
         };
+    }
+
+    private string Cause(Arrival arrival, ClusterStatus status)
+    {
+        var cause = words.Cause(arrival.Story);
+        if (arrival.FailedCondition is { } failed)
+            return $"{cause} {failed.Said("condition")} on {failed.Node}: {failed.Said("detail")}";
+        return ClusterView.Of(status).DrillOf(arrival.Story) is { } drill ? $"{cause}, during the drill \"{drill}\"" : cause;
     }
 
     private static string Some(List<string> names) => string.Join(", ", names.Take(MostNames))

@@ -153,25 +153,18 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private ClusterPicture Told(DateTimeOffset now)
     {
-        var stories = Failovers(History.Events, Head.Topology, [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))], now);
+        var stories = Failovers(History.Events, Head.Topology, now);
         if (stories.Count == 0 && Stories.Count == 0)
             return this;
         return this with { Stories = [.. stories.Select((s, i) => s with { Candidates = Known(s) ?? (stories.FindIndex(o => o.Group == s.Group) == i ? Reasons(s) : []) })] };
     }
 
-    /// <summary>The newest failovers that the events show and the nodes' reports do not contradict.</summary>
-    internal static List<FailoverStory> Failovers(
-        IReadOnlyList<ClusterEvent> events, ClusterTopology topology, IReadOnlyList<NodeStatus> nodes, DateTimeOffset now)
-    {
-        // Events carry a node's time, and confirmations the portal's.
-        var slowestClock = nodes.Select(n => (n.CountersAt ?? n.ReportedAt) - n.Report?.At).Append(TimeSpan.Zero).Max();
-        var longest = TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs) + Freshness.ReportBound + slowestClock;
-        return [.. FailoverStories.Tell(events, topology, Microseconds.Since1970(now)).Where(s => !HasStayed(s)).Take(ShownStories)];
+    /// <summary>The newest failovers that the events show.</summary>
+    internal static List<FailoverStory> Failovers(IReadOnlyList<ClusterEvent> events, ClusterTopology topology, DateTimeOffset now) =>
+        [.. FailoverStories.Tell(events, topology, Microseconds.Since1970(now)).Take(ShownStories)];
 
-        // Events alone cannot show that nothing followed a sign of trouble, such as a minority that declared the owner dead.
-        bool HasStayed(FailoverStory story) => story is { Finished: false, To: null }
-            && nodes.Any(n => n.Name == story.From && n.ReportedAt - story.StartedAt > longest && n.Report?.Runs(story.Group) == true);
-    }
+    private static bool IsOwnerGone(FailoverStory story) =>
+        story.Cause == OrderCause.NodeLost || (story.Cause == EventKind.QuorumLost && story.From != story.To);
 
     private bool IsConnected(string node) => ConnectedNodes.Contains(node) || ConnectedElsewhere.Contains(node);
 
@@ -198,6 +191,6 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     /// That was not the node that died: cut off, it saw its own groups fail, and may have planned on its own for a moment.
     /// </summary>
     private IReadOnlyList<CandidateReport> Reasons(FailoverStory story) =>
-        Reports.Values.Where(r => story.Cause != "node-dead" || r.Report.Node != story.From).SelectMany(r => r.Report.Placement)
+        Reports.Values.Where(r => r.Report.Node != story.From || !IsOwnerGone(story)).SelectMany(r => r.Report.Placement)
             .FirstOrDefault(p => p.Group == story.Group && p.Target is not null && p.Target == story.To)?.Candidates ?? [];
 }

@@ -282,7 +282,11 @@ public sealed class LiveCluster : IDisposable
             _throttle.Turn(AtMostEvery);
         (_shown, _shownFresh, _hasUnshownConfirmation) = (_picture, fresh, false);
         var last = _snapshots.Now;
-        var next = _shown.Snapshot(last.Version + 1, now) with { Recent = last.Recent ?? RecentService.None };
+        var next = _shown.Snapshot(last.Version + 1, now) with
+        {
+            Recent = last.Recent ?? RecentService.None,
+            HasNeverRun = !_firstStarts.HasStarted,
+        };
         var status = ClusterView.Judged(next, last.Problems);
         if (isNews)
             _firstStarts = _firstStarts.With(ClusterView.Of(status));

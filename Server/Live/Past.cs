@@ -33,18 +33,10 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
             Topology = cluster.Head.Hide(picture.Topology, picture.Cluster.Revision), // less may have counted as secret then
             Nodes = [.. picture.Nodes.Select(n => n.Report is { } report ? n with { Report = cluster.Redactor.Clean(report) } : n)],
             RecentEvents = [.. history.Take(ClusterPicture.ShownEvents)],
-            Failovers = ClusterPicture.Failovers([.. history.Reverse()], picture.Topology, ConfirmedUntil(picture, at), at),
+            Failovers = ClusterPicture.Failovers([.. history.Reverse()], picture.Topology, at),
         };
         return ClusterView.Judged(past, picture.Problems);
     }
-
-    /// <summary>Any change would have caused a newer picture, so the current reports of this one still held at that time.</summary>
-    private static List<NodeStatus> ConfirmedUntil(ClusterStatus picture, DateTimeOffset at) =>
-    [
-        .. picture.Nodes.Select(node => ClusterView.Of(picture).IsReporting(node.Name)
-            ? node with { CountersAt = node.CountersAt ?? node.ReportedAt, ReportedAt = at }
-            : node),
-    ];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

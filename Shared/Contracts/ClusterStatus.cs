@@ -22,6 +22,10 @@ public sealed record ClusterStatus
     [System.Text.Json.Serialization.JsonIgnore]
     public RecentService? Recent { get; init; }
 
+    /// <value>The portal knows that none of the groups has ever run; false in a stored or transmitted snapshot.</value>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public bool HasNeverRun { get; init; }
+
     /// <value>The cluster's overall state; null in snapshots of earlier releases.</value>
     public Verdict? Verdict { get; init; }
 

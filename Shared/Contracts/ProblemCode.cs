@@ -28,7 +28,7 @@ public static class ProblemCode
     /// <manual severity="warning" subject="cluster" details="agent.md#while-the-portal-is-down"/>
     public const string ClusterSilent = "cluster-silent";
 
-    /// <summary>No agent is enrolled.</summary>
+    /// <summary>No agent is enrolled, or a new cluster still lacks some.</summary>
     /// <manual severity="warning" subject="cluster" details="tutorial.md#3-install-the-agents"/>
     public const string WaitingForAgents = "waiting-for-agents";
 

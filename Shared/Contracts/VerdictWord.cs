@@ -51,6 +51,6 @@ public static class VerdictWord
     /// <summary>The agents change nothing until you take over.</summary>
     public const string Observing = ProblemCode.Observing;
 
-    /// <summary>No agent has reported yet.</summary>
+    /// <summary>No agent has reported yet, or a new cluster still lacks some.</summary>
     public const string WaitingForAgents = ProblemCode.WaitingForAgents;
 }

@@ -105,7 +105,7 @@ public sealed class ClusterView
     public IReadOnlyList<ClientOutcome> Clients => _clients ??= ClientOutcome.Of(this);
 
     /// <value>A problem becomes critical if it lasts, so the verdict may change although no report does.</value>
-    public bool IsProvisional => Problems.Any(Handovers.IsPassing);
+    public bool IsProvisional => Problems.Any(Handovers.IsPassing) || (Installation.IsUnderWay(this) && Installation.IsJoining(this));
 
     public Verdict Verdict => _verdict ??= VerdictRules.Of(this);
 
@@ -155,6 +155,22 @@ public sealed class ClusterView
         };
         Views.Set(judged, status.At, view);
         return judged;
+    }
+
+    /// <summary>The name of the drill that was running at a time of the portal's clock, if any.</summary>
+    public string? DrillAt(DateTimeOffset at) => Status.Operations?
+        .FirstOrDefault(one => one.Kind == OperationKind.Drill && one.StartedAt <= at && at <= (one.EndedAt ?? at))?.Subject;
+
+    /// <summary>The name of the drill during which a group's owner lost its peers, if any.</summary>
+    public string? DrillOf(FailoverStory story)
+    {
+        ArgumentNullException.ThrowIfNull(story);
+        if (story.Cause is not (OrderCause.NodeLost or EventKind.QuorumLost or EventKind.LeaseLost))
+            return null;
+
+        // A failover begins with the last heartbeat, which may be older than the drill.
+        var noticedMs = story.Phases is [var first, ..] ? first.AtMs : 0;
+        return DrillAt(OnPortalClock(story.To, story.StartedAt).AddMilliseconds(noticedMs));
     }
 
     public bool IsReporting(string node) => _current.ContainsKey(node);

@@ -24,14 +24,11 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
     public static bool IsFault(string cause) =>
         cause is OrderCause.NodeLost or OrderCause.ResourceFailed or OrderCause.Condition or EventKind.LeaseLost or EventKind.QuorumLost;
 
-    internal static List<MoveView> Of(ClusterView view)
-    {
-        var missed = view.Status.RecentEvents.Where(e => e.Kind == EventKind.HeartbeatMissed && e.Data.GetValueOrDefault("count") == "2")
-            .ToLookup(e => e.Data.GetValueOrDefault("peer"), StringComparer.Ordinal);
-        return [.. view.Groups.Where(group => view.Reports.Count > 0 && group.IsWanted && !group.Declared.OnEveryMember)
-            .Select(group => FromEvents(view, group) ?? FromSilence(view, group, missed) ?? FromFailure(view, group)).OfType<MoveView>()
-            .Where(move => move.Proceeds(view))];
-    }
+    internal static List<MoveView> Of(ClusterView view) =>
+    [
+        .. view.Groups.Where(group => view.Reports.Count > 0 && group.IsWanted && !group.Declared.OnEveryMember)
+            .Select(group => FromRecord(view, group)).OfType<MoveView>().Where(move => move.Proceeds(view)),
+    ];
 
     /// <summary>A move hides no split-brain, no outage of a group that stays, and no critical problem that is older than it.</summary>
     internal static MoveView? Leading(ClusterView view)
@@ -49,7 +46,7 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
     }
 
     /// <summary>Events and reports travel separately, so a move lasts until both show its end.</summary>
-    private static MoveView? FromEvents(ClusterView view, GroupView group)
+    private static MoveView? FromRecord(ClusterView view, GroupView group)
     {
         if (view.Status.Failovers.FirstOrDefault(one => one.Group == group.Name) is not { From: { } from } story || from == story.To)
             return null;
@@ -58,42 +55,8 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
         var hasArrived = group.Owners is [var owner] && owner != from;
         var isUnderWay = story.Finished ? !hasArrived && story.To is not null && view.Status.At - ended < Settling / 2
             : !hasArrived || story.To is null || view.Gaps.Any(gap => gap.Group == group.Name && gap.To is null);
-        return isUnderWay && !HasStayed(view, story, since) ? new(group.Name, from, story.To, story.Cause, since) : null;
+        return isUnderWay ? new(group.Name, from, story.To, story.Cause, since) : null;
     }
-
-    /// <summary>A peer misses the owner, but the owner goes on reporting that it has quorum and runs the group.</summary>
-    private static bool HasStayed(ClusterView view, FailoverStory story, DateTimeOffset since) =>
-        story is { To: null, Cause: OrderCause.NodeLost } && view.Status.Nodes.Any(node => node.Name == story.From
-            && view.ReportOf(node.Name) is { Membership.Quorate: true } report && report.Runs(story.Group)
-            && node.ReportedAt - since > 2 * Keepalive(view));
-
-    /// <summary>
-    /// The owner has not reported since a probe lost its answers, or a peer two heartbeats. That is known before a failover's story
-    /// begins, and also for a group whose start is too old for the history.
-    /// </summary>
-    private static MoveView? FromSilence(ClusterView view, GroupView group, ILookup<string?, ClusterEvent> missed)
-    {
-        if ((group.Owners.Count > 0 && !group.Owners.All(missed.Contains))
-            || view.Status.Nodes.Where(node => node.Report?.Runs(group.Name) == true).MaxBy(node => node.ReportedAt)
-                is not { ReportedAt: { } heard } owner)
-            return null;
-        var signs = missed[owner.Name].Select(e => view.OnPortalClock(e.Node, e.At)).Where(at => at > heard + Keepalive(view))
-            .Concat(view.Gaps.Where(gap => gap.Group == group.Name && gap.To is null && group.Owners.Count == 0).Select(gap => gap.From));
-        return signs.Any(at => at - heard < Settling + (2 * Keepalive(view)))
-            ? new(group.Name, owner.Name, To: null, OrderCause.NodeLost, heard)
-            : null;
-    }
-
-    /// <summary>An owner's report of its failure overtakes the event, which the portal stores first.</summary>
-    private static MoveView? FromFailure(ClusterView view, GroupView group) =>
-        group is { Owners.Count: 0, Foremost: var (node, report) } && report.HasFailed()
-        && view.Status.Recent?.Groups.GetValueOrDefault(group.Name)?.Owners is [_, ..] owners
-        && (owners[^1].Value == node
-            || (owners is [.., var held, var left] && held.Value == node && view.Status.At - left.From < Settling / 2))
-            ? new(group.Name, node, To: null, OrderCause.ResourceFailed, view.Status.At)
-            : null;
-
-    private static TimeSpan Keepalive(ClusterView view) => TimeSpan.FromMilliseconds(view.Status.Topology.Timing.KeepaliveMs);
 
     private static bool CouldHaveQuorum(ClusterView view) => view.HasQuorum
         || view.Status.Topology.Nodes.Where(node => view.IsReporting(node.Name) || view.IsSeenByPeers(node.Name)).Sum(node => node.Votes)
@@ -102,7 +65,7 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
     private bool Proceeds(ClusterView view)
     {
         var deadtime = TimeSpan.FromMilliseconds(view.Status.Topology.Timing.DeadtimeMs);
-        var late = view.Status.At - Since - (Cause == OrderCause.NodeLost || deadtime < Settling ? deadtime : Settling);
+        var late = view.Status.At - Since - (Cause is OrderCause.NodeLost or EventKind.QuorumLost || deadtime < Settling ? deadtime : Settling);
         return Since - view.Status.At < Settling && CouldHaveQuorum(view)
             && (late < Settling || (late < Longest && !view.Problems.Any(Blocks)));
     }

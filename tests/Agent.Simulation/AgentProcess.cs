@@ -42,6 +42,7 @@ public sealed partial class AgentProcess
         ArgumentNullException.ThrowIfNull(start);
         (_cluster, _machine) = (cluster, machine);
         Incarnation = start.Incarnation;
+        IsReplacement = start.Handover is not null;
         Core = new ClusterNode(start, machine.Now);
         Lease = new LeaseWitness(this);
         (_filter, _addresses, _programs) = (new SimulatedFilter(machine), new SimulatedAddresses(this), new SimulatedPrograms(this));
@@ -65,6 +66,9 @@ public sealed partial class AgentProcess
     public ClusterNode Core { get; }
 
     public ulong Incarnation { get; }
+
+    /// <value>It took the place of a running agent, with its groups.</value>
+    public bool IsReplacement { get; }
 
     public Machine Machine => _machine;
 

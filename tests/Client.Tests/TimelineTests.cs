@@ -20,7 +20,7 @@ public sealed class TimelineTests
     {
         var ticks = TimelineLayout.Of(Samples.Story(), 41_000).Ticks;
         Assert.Equal("0", ticks[0].Label);
-        Assert.Equal("50", ticks[1].Label);
+        Assert.Equal("0.05", ticks[1].Label);
         Assert.InRange(ticks.Count, 3, 10);
     }
 

@@ -111,20 +111,11 @@ public sealed class FailoverStoriesTests
     }
 
     [Fact]
-    public void A_group_that_its_owner_still_reports_as_started_is_not_moving()
+    public void A_group_whose_owner_only_a_minority_misses_is_not_moving()
     {
         Runs("lb1", at: 0);
         Say("web1", 6_000, EventKind.NodeDead, ("peer", "lb1"));
-        var owner = Pictures.Report(Samples.Topology("c"), "lb1", "lb1") with { At = At(5_000) };
-        var slow = Picture().WithReport(owner, At(305_000)).WithEvents(_events, At(306_100)); // the nodes' clocks, by five minutes
-        Assert.False(slow.Snapshot(1, At(306_100)).Failovers[0].Finished);
-
-        var picture = Picture().WithReport(owner, At(5_000)).WithEvents(_events, At(6_100));
-        picture.Confirmations.Reported("lb1", At(5_000));
-        Assert.False(picture.WithTick(At(60_000)).Snapshot(1, At(60_000)).Failovers[0].Finished); // it may be dead
-        picture.Confirmations.Confirm("lb1", At(60_000));
-        var alive = picture.WithTick(At(60_000));
-        Assert.Equal("start", Assert.Single(alive.Snapshot(1, At(60_000)).Failovers).Cause);
+        Assert.Equal("start", Assert.Single(Tell(6_100)).Cause);
     }
 
     [Fact]
@@ -189,10 +180,11 @@ public sealed class FailoverStoriesTests
         Say("lb2", 10_000, EventKind.HeartbeatMissed, ("peer", "lb1"), ("count", "1"));
         Assert.DoesNotContain(Tell(10_100), s => !s.Finished);
         Say("lb2", 10_500, EventKind.HeartbeatMissed, ("peer", "lb1"), ("count", "2"));
-        var story = Assert.Single(Tell(10_600), s => !s.Finished);
-        Assert.Equal(("node-dead", "lb1", null), (story.Cause, story.From, story.To));
-        Assert.DoesNotContain(Tell(30_000), s => !s.Finished); // it was heard again
         Say("lb2", 11_250, EventKind.NodeDead, ("peer", "lb1"));
+        Assert.DoesNotContain(Tell(11_251), s => !s.Finished); // the other two may still renew its lease
+        Say("web1", 11_252, EventKind.NodeDead, ("peer", "lb1"));
+        var story = Assert.Single(Tell(11_260), s => !s.Finished);
+        Assert.Equal(("node-dead", "lb1", null), (story.Cause, story.From, story.To));
         Assert.Equal(["detect"], Assert.Single(Tell(11_300), s => !s.Finished).Phases.Select(p => p.Phase));
         Say("lb2", 11_290, EventKind.OrderGiven, ("group", "vip"), ("target", "lb2"), ("reason", "start"), ("from", ""));
         Assert.Equal("lb2", Assert.Single(Tell(11_300), s => !s.Finished).To);

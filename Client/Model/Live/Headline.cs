@@ -21,20 +21,31 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
     public static Headline Of(ClusterView view, DateTimeOffset now, IStringLocalizer words)
     {
         ArgumentNullException.ThrowIfNull(view);
+        var headline = OfState(view, now, words);
+        if (view.DrillAt(view.Status.At) is not { } drill)
+            return headline;
+        return headline with { Text = $"{words.Say("Headline_Drill", ("name", words.Word("DrillName", drill)))} {headline.Text}" };
+    }
+
+    private static Headline OfState(ClusterView view, DateTimeOffset now, IStringLocalizer words)
+    {
         if (view.LeadingMove is { } move)
             return Moving(view, move, words);
         var (verdict, cause) = (view.Verdict, view.LeadingCause);
-        var last = view.Status.Failovers is [{ Cause: not OrderCause.FirstStart } newest, ..] ? newest : null;
+        if (IsInstalling(view))
+            return new(verdict.Grade, words.Say("Headline_Installed", verdict.Data), words.Say("Headline_StartsItself"), cause, null);
+        var last = LastMove(view.Status.Failovers);
         if (last is not null && IsResult(view, last, cause) && !IsBefore(view, last, cause))
         {
             var why = words.Say("Headline_" + cause!.Problem.Code, ("node", last.From));
             return new(verdict.Grade, words.Say("Headline_FailedOver", ("node", last.To)), $"{why} {Clients(view, words)}", cause, last);
         }
 
-        var withoutClients = verdict.Data.Where(one => one.Key != "clients").ToDictionary(StringComparer.Ordinal);
-        var fact = words.Sentence(verdict with { Data = withoutClients });
+        var fact = HeadlineFacts.Of(view, words);
         if (verdict.Grade == "good" && LosesRequests(view))
             return new("warn", words.Say("Headline_Failing"), $"{fact} {words.Say("Headline_NoCause")}", null, null) { MayPass = true };
+        if (cause?.Problem.Code == ProblemCode.AgentAway && LosesRequests(view))
+            return new(verdict.Grade, words.Say("Headline_Failing"), words.Say("Headline_NoCause"), cause, null);
         var isRelated = last is { Finished: false } || (now - last?.StartedAt < Recent && !IsBefore(view, last!, cause));
         return new(verdict.Grade, words.Title(verdict), $"{fact} {Clients(view, words)}".TrimEnd(), cause, isRelated ? last : null)
         {
@@ -43,6 +54,14 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
                 || cause?.Problem.Code is ProblemCode.AgentAway or ProblemCode.ServersUnreachable),
         };
     }
+
+    private static bool IsInstalling(ClusterView view) =>
+        view.Verdict.Word == VerdictWord.WaitingForAgents && view.Problems.Any(problem => problem.Code == ProblemCode.WaitingForAgents);
+
+    /// <summary>Of groups that moved together, the one that fared worst, as in the incident and the alert.</summary>
+    private static FailoverStory? LastMove(IReadOnlyList<FailoverStory> moves) => moves is [{ Cause: not OrderCause.FirstStart } newest, ..]
+        ? moves.Where(move => move.Id == newest.Id).MaxBy(move => (!move.Finished, move.DowntimeMs))
+        : null;
 
     /// <summary>A move that ended before the problem began would read as its cause.</summary>
     private static bool IsBefore(ClusterView view, FailoverStory move, RootCause? cause) => cause is not null

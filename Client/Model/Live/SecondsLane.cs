@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model.Timeline;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -72,14 +73,16 @@ public sealed record SecondsLane(
     private static IEnumerable<(DateTimeOffset From, DateTimeOffset To, ServiceLevel Level)> Downtimes(ClusterStatus status, string group)
     {
         var view = ClusterView.Of(status);
-        foreach (var move in view.Moves.Where(move => move.Group == group && move.IsOutage))
-            yield return (move.Since, status.At, ServiceLevel.EstimatedDown);
-        foreach (var story in status.Failovers.Where(story => story.Group == group && story is { ClientGapMs: null, DowntimeMs: > 0 }))
+        var stories = status.Failovers.Where(story => story.Group == group).ToList();
+        if (stories is [{ DowntimeMs: null } newest, ..] && view.Moves.Any(move => move.Group == group && move.IsOutage))
+            yield return (At(newest, DowntimeSpan.HeldMs(newest)), status.At, ServiceLevel.EstimatedDown);
+        foreach (var story in stories)
         {
-            var end = view.OnPortalClock(story.To, story.StartedAt)
-                .AddMilliseconds(story.Phases.LastOrDefault(phase => phase.Phase == "take-over")?.AtMs ?? story.DowntimeMs!.Value);
-            yield return (end.AddMilliseconds(-story.DowntimeMs!.Value), end, ServiceLevel.EstimatedDown);
+            if (DowntimeSpan.Estimated(story) is { ToMs: { } endMs } span)
+                yield return (At(story, span.FromMs), At(story, endMs), ServiceLevel.EstimatedDown);
         }
+
+        DateTimeOffset At(FailoverStory story, double ms) => view.OnPortalClock(story.To, story.StartedAt).AddMilliseconds(ms);
     }
 
     private static IEnumerable<(DateTimeOffset From, DateTimeOffset To, T Value)> Spans<T>(

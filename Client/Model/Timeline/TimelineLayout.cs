@@ -6,11 +6,17 @@ namespace ClusterPortal.Client.Model.Timeline;
 /// <summary>Scales a failover to the picture: the same story gives the same picture.</summary>
 public static class TimelineLayout
 {
-    public const double Left = 150;
+    public const double Left = 130;
     public const double Right = 980;
-    public const double Top = 42;
-    public const double LaneHeight = 42;
+    public const double Top = 36;
+    public const double LaneHeight = 34;
     public const double BarHeight = 22;
+
+    /// <summary>The axis runs a little past the first reply, so that the new owner's bar has room for its name.</summary>
+    private const double Margin = 1.15;
+
+    private const double ShortestMs = 10;
+    private const double LongestWaitMs = 600_000;
 
     /// <param name="nowMs">How long ago the story began; a story under way grows with it.</param>
     public static TimelineModel Of(FailoverStory story, double nowMs)
@@ -19,23 +25,36 @@ public static class TimelineLayout
         var step = Step(end);
         double X(double ms) => Left + (Math.Clamp(ms, 0, end) / end * (Right - Left));
         var ticks = new List<TimelineTick>();
-        for (var at = 0.0; at < end - (step * 0.4); at += step)
-            ticks.Add(new TimelineTick(X(at), at.ToString("0.##", CultureInfo.InvariantCulture), "middle"));
-        ticks.Add(new TimelineTick(Right, "ms", "end"));
-        var lanes = story.Lanes.Select((lane, i) => Lane(lane, Top + (i * LaneHeight), X, end)).ToList();
+        for (var at = 0.0; at < end; at += step)
+            ticks.Add(new TimelineTick(X(at), (at / 1_000).ToString("0.###", CultureInfo.InvariantCulture)));
+        var lanes = Shown(story, end).Select((lane, i) => Lane(lane, Top + (i * LaneHeight), X, end)).ToList();
         return new TimelineModel(1000, Top + (lanes.Count * LaneHeight) + 4, end, ticks, lanes,
-            [.. story.Phases.Where(p => p.Phase is "agree" or "take-over").Select(p => X(p.AtMs))]);
+            [.. story.Phases.Where(p => p.Phase is "agree" or "take-over" && p.AtMs <= end).Select(p => X(p.AtMs))]);
     }
 
-    /// <summary>A fifth beyond the last thing that happened, at least 50 ms.</summary>
+    /// <summary>What happens after the first reply, such as the lost node's return, is no part of the failover.</summary>
     private static double End(FailoverStory story, double nowMs)
     {
-        var last = story.Phases.Select(p => p.AtMs)
-            .Concat(story.Lanes.SelectMany(l => l.Spans.SelectMany(s => new[] { s.FromMs, s.ToMs ?? s.FromMs })))
-            .DefaultIfEmpty(0).Max();
+        var last = story.Phases.Where(phase => phase.Phase is "take-over" or "first-answer").Select(phase => phase.AtMs)
+            .Append(DowntimeSpan.Estimated(story)?.ToMs ?? 0).Max();
         if (!story.Finished)
-            last = Math.Max(last, Math.Min(nowMs, 600_000));
-        return Math.Max(50, last * 1.2);
+            last = story.Phases.Select(phase => phase.AtMs).Append(Math.Min(nowMs, LongestWaitMs)).Max();
+        return Math.Max(ShortestMs, last * Margin);
+    }
+
+    /// <summary>The clients come first, with the estimate if no probe measured. A lane on which nothing happens is left out.</summary>
+    private static IEnumerable<FailoverLane> Shown(FailoverStory story, double end)
+    {
+        var lanes = story.Lanes.ToList();
+        if (DowntimeSpan.Estimated(story) is { } estimate)
+        {
+            lanes.RemoveAll(lane => lane.Kind == "clients");
+            lanes.Add(new("clients", "", [estimate]));
+        }
+
+        return lanes.Select(lane => lane with { Spans = [.. lane.Spans.Where(span => span.FromMs < end)] })
+            .Where(lane => lane.Spans.Count > 0)
+            .OrderBy(lane => lane.Kind switch { "clients" => 0, "address" => 1, _ => 2 });
     }
 
     /// <summary>1, 2 or 5 times a power of ten, so that at most eight ticks stand on the axis.</summary>

@@ -10,7 +10,8 @@ public sealed record TimelineModel(
     IReadOnlyList<TimelineLane> Lanes,
     IReadOnlyList<double> Marks);
 
-public sealed record TimelineTick(double X, string Label, string Anchor);
+/// <param name="Label">In seconds.</param>
+public sealed record TimelineTick(double X, string Label);
 
 /// <param name="Y">Upper edge of its bars.</param>
 public sealed record TimelineLane(string Kind, string Name, double Y, IReadOnlyList<TimelineBar> Bars);

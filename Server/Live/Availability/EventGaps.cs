@@ -15,6 +15,9 @@ internal sealed class EventGaps
     /// <summary>The other nodes' events about a move arrive within this time.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(3);
 
+    /// <summary>A move is in the database by then, with a probe's measurement.</summary>
+    private static readonly TimeSpan StoredWithin = TimeSpan.FromSeconds(20);
+
     /// <summary>A smaller difference from the portal's clock may be only the delay of a report.</summary>
     private static readonly TimeSpan LeastSkew = TimeSpan.FromSeconds(2);
 
@@ -37,6 +40,26 @@ internal sealed class EventGaps
         while (_waiting.TryPeek(out var next) && (now - next.At).Duration() >= Settling)
             due.Add(_waiting.Dequeue().Event);
         return due.Count == 0 ? [] : Of(due, history, status());
+    }
+
+    /// <summary>Adds the moves that may not be stored yet, so that a list never differs from the status beside it.</summary>
+    public static IReadOnlyList<AvailabilitySpan> WithNewest(
+        IReadOnlyList<AvailabilitySpan> stored, LiveCluster cluster, DateTimeOffset now) =>
+        WithNewest(stored, cluster.Events, cluster.Snapshots.Now with { At = now });
+
+    internal static IReadOnlyList<AvailabilitySpan> WithNewest(
+        IReadOnlyList<AvailabilitySpan> stored, IReadOnlyList<ClusterEvent> history, ClusterStatus status)
+    {
+        var starts = history.Where(e => e.Kind == EventKind.GroupStarted && status.At - e.At - Behind(status, e.Node) < StoredWithin)
+            .ToList();
+        return starts.Count == 0 ? stored : [.. Of(starts, history, status).UnionBy(stored, span => (span.Subject, span.Id))];
+    }
+
+    /// <summary>How far a node's clock is behind the portal's.</summary>
+    private static TimeSpan Behind(ClusterStatus status, string name)
+    {
+        var node = status.Nodes.FirstOrDefault(n => n.Name == name);
+        return (node?.CountersAt ?? node?.ReportedAt) - node?.Report?.At is { } skew && skew.Duration() > LeastSkew ? skew : default;
     }
 
     private static List<AvailabilitySpan> Of(List<ClusterEvent> ends, IReadOnlyList<ClusterEvent> history, ClusterStatus status)
@@ -92,8 +115,7 @@ internal sealed class EventGaps
     private static IEnumerable<AvailabilitySpan> Spans(
         ClusterStatus status, ClusterEvent source, ClusterEvent end, double ms, OutageCause cause, List<(SubjectKind, string)> subjects)
     {
-        var node = status.Nodes.FirstOrDefault(n => n.Name == source.Node);
-        var behind = (node?.CountersAt ?? node?.ReportedAt) - node?.Report?.At is { } skew && skew.Duration() > LeastSkew ? skew : default;
+        var behind = Behind(status, source.Node);
         var agoMs = (status.At - source.At - behind).TotalMilliseconds - (((double)end.Order - source.Order) / 1_000);
         var keptMs = TimeSpan.FromDays(ClusterAvailability.Days).TotalMilliseconds;
         if (ms is not >= 0 || agoMs > keptMs || source.Order <= 0)

@@ -18,18 +18,11 @@ internal static class Incidents
     {
         var gaps = SpanRun.Of(spans.Where(span => span.State == ServedState.NotServed)).ToLookup(IsPlanned);
         List<List<SpanRun>> joined = [];
-        DateTimeOffset? failedOver = null;
         foreach (var gap in gaps[false])
         {
-            // A failover takes only the gaps right beside it, so that its incident has its cause, timeline and downtime.
-            var isFailover = gap.Spans.Exists(span => span.Cause!.Code == OutageCause.Failover);
-            var isNew = joined.Count == 0 || (failedOver is { } end ? isFailover || gap.From - end > CountedSpans.Blur
-                : isFailover ? gap.From - joined[^1][^1].To >= CountedSpans.Blur
-                : gap.From - joined[^1][^1].To >= Neighbouring || Differs(gap, joined[^1]));
-            if (isNew)
+            if (joined.Count == 0 || !Continues(gap, joined[^1]))
                 joined.Add([]);
             joined[^1].Add(gap);
-            failedOver = isFailover ? gap.To : isNew ? null : failedOver;
         }
 
         return [.. joined.Concat(gaps[true].Select(move => new List<SpanRun> { move }))
@@ -62,8 +55,34 @@ internal static class Incidents
     /// <summary>Its place in the list, for a cursor. Only a planned and an unplanned one can begin at the same time.</summary>
     public static long Place(Incident incident) => (Microseconds.Since1970(incident.StartedAt) * 2) + (incident.Planned ? 1 : 0);
 
-    private static bool BeganTogether(Incident first, Incident next) =>
-        next.StartedAt - first.StartedAt < (first.Planned ? CountedSpans.Blur : Neighbouring)
+    /// <summary>A failover takes only what the status showed right beside it. A probe's other gaps are not its downtime.</summary>
+    private static bool Continues(SpanRun gap, List<SpanRun> earlier)
+    {
+        if (earlier.Exists(IsFailover))
+            return !IsFailover(gap) && !IsProbed(gap) && gap.From - earlier.Find(IsFailover).To <= CountedSpans.Blur;
+        var pause = gap.From - earlier[^1].To;
+        if (IsFailover(gap))
+            return !IsProbed(earlier[^1]) && pause < CountedSpans.Blur;
+        return pause < Neighbouring && !Differs(gap, earlier);
+    }
+
+    private static bool IsFailover(SpanRun gap) => gap.Spans.Exists(span => span.Cause!.Code == OutageCause.Failover);
+
+    private static bool IsProbed(SpanRun gap) => gap.Spans.Exists(span => span.IsMeasured);
+
+    private static bool IsGapBeside(Incident gap, Incident move) =>
+        gap is { FailoverId: null, Measured: true } && move.FailoverId is not null;
+
+    /// <summary>The record of the move, if it covers all that the status showed; otherwise all spans.</summary>
+    private static List<AvailabilitySpan> Counted(List<AvailabilitySpan> spans)
+    {
+        if (spans.FindAll(span => span.Cause!.Code == OutageCause.Failover) is not [{ Length.Ticks: > 0 } move])
+            return spans;
+        return spans.TrueForAll(span => span.IsFromEvents || (span.From >= move.From && span.To <= move.To)) ? [move] : spans;
+    }
+
+    private static bool BeganTogether(Incident first, Incident next) => !IsGapBeside(first, next) && !IsGapBeside(next, first)
+        && next.StartedAt - first.StartedAt < (first.Planned ? CountedSpans.Blur : Neighbouring)
         && !(next.StartedAt - first.EndedAt > CountedSpans.Blur)
         && (first.Cause.Code == next.Cause.Code || next.StartedAt - first.StartedAt < CountedSpans.Blur)
         && !(first.Groups.SequenceEqual(next.Groups, StringComparer.Ordinal)
@@ -96,7 +115,9 @@ internal static class Incidents
     private static Incident Describe((SubjectKind Kind, string Name) subject, List<SpanRun> gaps, DateTimeOffset now)
     {
         var (from, to, spans) = (gaps[0].From, gaps[^1].To, gaps.SelectMany(gap => gap.Spans).ToList());
-        var (ms, measured) = (SpanRun.Ms(gaps, from, to), SpanRun.Of(spans.Where(span => span.IsMeasured)));
+        var counted = Counted(spans);
+        var ms = SpanRun.Ms(SpanRun.Of(counted), from, to);
+        var measured = SpanRun.Of(counted.Where(span => span.IsMeasured));
 
         // A problem that lasted for half of a long outage says more than the move that ended it. A probe knows no cause.
         var lead = spans.MaxBy(span => (span.Cause!.Code != OutageCause.Probe,

@@ -23,15 +23,9 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
         var asked = starts.ToLookup(e => e.Said("group"), e => e.Id, StringComparer.Ordinal);
         foreach (var group in topology.Groups.Where(g => !g.OnEveryMember && asked.Contains(g.Name)))
         {
-            var (moves, turn) = (Move.Of(group.Name, history), 0);
-            foreach (var (i, move) in moves.Index())
-            {
-                if (move.Started is not { } at || !asked[group.Name].Contains(history[at].Id)
-                    || Trouble.Of(group.Name, move, history, presence, topology, history[^1].Order) is not { } trouble)
-                    continue;
-                var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Length;
-                found.Add(Of(new Scene(group, move, trouble, history, end, topology) { Presence = presence }, history[at], turn++));
-            }
+            var scenes = Scene.Of(group, history, presence, topology)
+                .Where(scene => scene.Started is { } started && asked[group.Name].Contains(started.Id));
+            found.AddRange(scenes.Select((scene, turn) => Of(scene, scene.Started!, turn)));
         }
 
         return found.OrderBy(arrival => arrival.Started.Order);

@@ -23,23 +23,14 @@ internal static class Downtime
         ?? (scene is { Started: { } started, Trouble.Cause: not (OrderCause.FirstStart or Trouble.Shutdown), GapStarted: null }
             && started.Number(ProbeWitness.ProbedMs) > scene.Ms(started) ? 0 : null);
 
-    /// <summary>From the fault or the stop until the start; null if the events do not show when service ended.</summary>
+    /// <summary>The time without an owner that could answer; null if the events do not show when service ended.</summary>
     public static double? Estimated(Scene scene)
     {
-        var (move, cause) = (scene.Move, scene.Trouble.Cause);
-        if (scene.Started is not { } started)
+        if (scene.Started is not { } started || scene.Departure.ServedUntil(started) is not { } servedUntil)
             return null;
-        if (cause == Trouble.Shutdown)
-            return scene.Ms(started);
-
-        // The story covers only the end of the outage: after a failed start elsewhere, and after all nodes lost power.
-        if ((move.Floor > 0 && scene.History[move.Floor - 1].Kind == EventKind.GroupStarting)
-            || scene.First.Is(EventKind.OrderGiven, "cause", OrderCause.FirstStart))
-            return null;
-        var own = scene.Since.TakeWhile(e => e.Id != started.Id).Where(e => e.Said("group") == scene.Group.Name).ToList();
-        var stop = own.Exists(e => e.Kind == EventKind.MigrationDone) ? null : own.Find(e => e.Kind == EventKind.GroupStopping);
-        double? since = IsFault(cause) && move.From is not null ? 0 : stop is null ? null : scene.Ms(stop);
-        var ms = scene.Ms(started) - since;
-        return MayBeOnPurpose(cause, move.From == move.To, ms) ? null : ms;
+        if (scene.Departure.Events.Exists(e => e.Is(EventKind.MigrationDone, "group", scene.Group.Name)))
+            return null; // only the hypervisor knows for how long the machine was paused
+        var ms = scene.Ms(started) - scene.Ms(servedUntil);
+        return MayBeOnPurpose(scene.Trouble.Cause, scene.Move.From == scene.Move.To, ms) ? null : ms;
     }
 }

@@ -20,22 +20,11 @@ public static class FailoverStories
         ArgumentNullException.ThrowIfNull(topology);
         ClusterEvent[] history = [.. events.OrderBy(e => e.Order).ThenBy(e => e.Id)];
         var presence = new Presence(history, topology);
-        var stories = new List<(long Order, FailoverStory Story)>();
-        foreach (var group in topology.Groups.Where(g => !g.OnEveryMember))
-        {
-            var moves = Move.Of(group.Name, history);
-            for (var i = 0; i < moves.Count; i++)
-            {
-                if (Trouble.Of(group.Name, moves[i], history, presence, topology, now) is not { } trouble || IsNoMove(group, moves[i]))
-                    continue;
-                var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Length;
-                var scene = new Scene(group, moves[i], trouble, history, end, topology) { Presence = presence };
-                stories.Add((history[trouble.At].Order, Tell(scene, now)));
-            }
-        }
-
-        return [.. stories.OrderByDescending(s => s.Order).Select(s => s.Story)
-            .Where(s => s is not { Finished: true, From: null, To: null })];
+        return [.. topology.Groups.Where(group => !group.OnEveryMember)
+            .SelectMany(group => Scene.Of(group, history, presence, topology))
+            .Where(scene => !IsNoMove(scene.Group, scene.Move))
+            .OrderByDescending(scene => scene.First.Order)
+            .Select(scene => Tell(scene, now))];
     }
 
     /// <summary>Stopped because it was declared so: nothing is to come.</summary>
@@ -50,8 +39,7 @@ public static class FailoverStories
             Group = scene.Group.Name,
             Addresses = scene.Addresses,
             From = scene.Move.From,
-            // A start that another one replaced has moved nothing there.
-            To = scene.Move.Started is null && scene.End < scene.History.Count ? null : scene.Move.To ?? scene.OrderedTo,
+            To = scene.Move.To ?? scene.OrderedTo,
             Cause = scene.Trouble.Cause,
             StartedAt = scene.First.At - TimeSpan.FromMilliseconds(scene.SilentBeforeMs),
             Finished = IsFinished(scene, phases, now),

@@ -23,10 +23,10 @@ internal static class Lanes
     {
         var spans = new List<FailoverSpan>();
         double upSince = 0;
-        double? silentSince = scene.Presence.IsSilentBefore(node, scene.Trouble.At) ? 0 : null;
+        double? silentSince = scene.Presence.IsSilentBefore(node, scene.FirstAt) ? 0 : null;
         var missed = scene.Since.Where(e => IsItsSilence(scene, e, node)).Select(e => (Event: e, IsSilent: true));
         var returned = scene.Since.Where(e => e.Is(EventKind.NodeUp, "peer", node)).Select(e => (Event: e, IsSilent: false));
-        foreach (var (e, isSilent) in missed.Concat(returned).Concat(scene.Presence.Changes(node, scene.Trouble.At, scene.End))
+        foreach (var (e, isSilent) in missed.Concat(returned).Concat(scene.Presence.Changes(node, scene.FirstAt, scene.End))
             .OrderBy(change => (change.Event.Order, change.Event.Id)))
         {
             if (silentSince is null && isSilent)
@@ -48,7 +48,7 @@ internal static class Lanes
     }
 
     private static bool IsItsSilence(Scene scene, ClusterEvent e, string node) =>
-        node == scene.Move.From && scene.Trouble.Cause == "node-dead" && e.Is(EventKind.HeartbeatMissed, "peer", node);
+        node == scene.Move.From && scene.Trouble.IsSilence && e.Is(EventKind.HeartbeatMissed, "peer", node);
 
     private static FailoverLane Heartbeats(Scene scene) => new("heartbeats", "",
         [.. scene.Since.Where(e => e.Is(EventKind.HeartbeatMissed, "peer", scene.Move.From)).Select(e => new FailoverSpan("missed", e.Node, scene.Ms(e), scene.Ms(e)))]);
@@ -57,8 +57,8 @@ internal static class Lanes
     private static FailoverLane Coordinator(Scene scene)
     {
         var history = scene.History;
-        List<int> views = [.. Enumerable.Range(0, scene.End).Where(i => IsView(history[i], isEarlier: i < scene.Trouble.At))];
-        views.RemoveRange(0, Math.Max(0, views.FindLastIndex(i => i < scene.Trouble.At)));
+        List<int> views = [.. Enumerable.Range(0, scene.End).Where(i => IsView(history[i], isEarlier: i < scene.FirstAt))];
+        views.RemoveRange(0, Math.Max(0, views.FindLastIndex(i => i < scene.FirstAt)));
         var spans = new List<FailoverSpan>();
         foreach (var (n, at) in views.Index())
         {
@@ -71,7 +71,7 @@ internal static class Lanes
 
         void Begin(string state, string label, int at)
         {
-            var ms = at < scene.Trouble.At ? 0 : scene.Ms(history[at]);
+            var ms = at < scene.FirstAt ? 0 : scene.Ms(history[at]);
             if (spans is [.., var last] && (last.State, last.Label) == (state, label))
                 return;
             if (spans.Count > 0)

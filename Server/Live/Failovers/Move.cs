@@ -1,9 +1,10 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live.Failovers;
 
-/// <summary>One start of a group on a node, as indices into the cluster's history.</summary>
-/// <param name="Floor">The first event after the group's previous start.</param>
+/// <summary>A group's way from one owner to the next, with any failed starts on it, as indices into the cluster's history.</summary>
+/// <param name="Floor">The first event after the group was last known to run.</param>
 /// <param name="Begin">Its starting; the history's length while nobody has begun.</param>
 /// <param name="Started">Null: not yet.</param>
 /// <param name="From">Who ran it before; null: nobody that we know of.</param>
@@ -11,59 +12,61 @@ namespace ClusterPortal.Server.Live.Failovers;
 internal sealed record Move(int Floor, int Begin, int? Started, string? From, string? To)
 {
     /// <summary>Every start of the group, oldest first, and one that may be to come.</summary>
-    public static IReadOnlyList<Move> Of(string group, IReadOnlyList<ClusterEvent> history)
+    public static IReadOnlyList<Move> Of(Group group, IReadOnlyList<ClusterEvent> history)
     {
+        // A new agent adopts running programs, but has to start VIPs again.
+        var hasVips = group.Resources.Any(resource => resource is IpResource);
+        var reboots = Reboots.Among(hasVips ? history : []).Select(e => e.Id).ToHashSet();
         var moves = new List<Move>();
-        string? owner = null;
-        var floor = 0;
-        Move? open = null;
-        for (var i = 0; i < history.Count; i++)
+        var next = After(-1, owner: null);
+        var hasStopped = false;
+        foreach (var (i, e) in history.Index().Where(one => one.Item.Said("group") == group.Name || reboots.Contains(one.Item.Id)))
         {
-            var e = history[i];
-            if (e.Is(EventKind.OrderGiven, "group", group) && e.Said("reason") == "adopt")
+            switch (e.Kind)
             {
-                owner = e.Said("target") ?? owner;
-            }
-            else if (e.Is(EventKind.GroupStarting, "group", group) && open?.To != e.Node)
-            {
-                Close();
-                open = new(floor, i, null, owner, e.Node);
-            }
-            else if (e.Is(EventKind.GroupStarted, "group", group))
-            {
-                if (open?.To != e.Node)
-                    Close();
-                moves.Add((open ?? new(floor, i, null, owner, e.Node)) with { Started = i });
-                (open, owner, floor) = (null, e.Node, i + 1);
+                case EventKind.OrderGiven when e.Said("reason") == "adopt" && next.To is null:
+                    if (hasStopped && e.Said("target") == next.From)
+                        break; // the coordinator has not heard of the stop yet
+                    next = After(i, e.Said("target") ?? next.From);
+                    hasStopped = false;
+                    break;
+                case EventKind.GroupStarting:
+                    next = next with { Begin = i, To = e.Node };
+                    break;
+                case EventKind.GroupStarted:
+                    moves.Add(next with { Begin = next.To == e.Node ? next.Begin : i, Started = i, To = e.Node });
+                    next = After(i, e.Node);
+                    hasStopped = false;
+                    break;
+                case EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupFailed or EventKind.AgentStarted:
+                    hasStopped |= e.Node == next.From && e.Kind != EventKind.GroupFailed;
+                    if (e.Node == next.To)
+                        next = next with { Begin = history.Count, To = null };
+                    break;
             }
         }
 
-        if (open is not null)
-            moves.Add(open);
-        else
-            moves.Add(new(floor, history.Count, null, owner, To: null));
-        if (moves[0] is { From: null, To: not null } first)
-            moves[0] = first with { From = FormerOwner(group, [.. history.Take(first.Begin)]) };
+        moves.Add(next);
+        if (moves[0] is { From: null } first)
+            moves[0] = first with { From = FormerOwner(group.Name, [.. history.Take(first.Begin)]) };
         return moves;
 
-        // A start that came to nothing, because another node began.
-        void Close()
-        {
-            if (open is null)
-                return;
-            moves.Add(open);
-            (owner, floor, open) = (open.To, open.Begin + 1, null);
-        }
+        Move After(int index, string? owner) => new(index + 1, history.Count, Started: null, owner, To: null);
     }
 
     /// <summary>For a group that has run for so long that its previous start is no longer in the history.</summary>
     private static string? FormerOwner(string group, ClusterEvent[] before)
     {
+        before = [.. before.TakeWhile(e => !e.Is(EventKind.GroupStarting, "group", group))];
         if (Array.FindLast(before, e => e.Is(EventKind.GroupStopping, "group", group)) is { } stop)
             return stop.Node;
         var order = Array.FindLast(before, e => e.Is(EventKind.OrderGiven, "group", group));
-        var dead = before.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp && e.Node == order?.Node)
+        if (order is null || order.Said("cause") == OrderCause.FirstStart)
+            return null;
+        if (order.Said("reason") == "stop" && order.Said("cause") is null)
+            return null; // a group that has never run gets this order too
+        var dead = before.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp && e.Node == order.Node)
             .GroupBy(e => e.Said("peer"), StringComparer.Ordinal).Where(peer => peer.Last().Kind == EventKind.NodeDead).ToList();
-        return order?.Said("cause") != OrderCause.FirstStart && dead is [var only] ? only.Key : null;
+        return dead is [var only] ? only.Key : null;
     }
 }

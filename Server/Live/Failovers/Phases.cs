@@ -24,7 +24,7 @@ internal static class Phases
     private static IEnumerable<(string Phase, ClusterEvent? Ended, IReadOnlyList<string> SaidBy)> Found(Scene scene)
     {
         var (from, to) = (scene.Move.From, scene.Move.To);
-        if (scene.Trouble.Cause == "node-dead")
+        if (scene.Trouble.IsSilence)
         {
             yield return Detect(scene, from);
             yield return Agree(scene, from);

@@ -8,13 +8,13 @@ internal sealed class Presence
 {
     private readonly IReadOnlyList<ClusterEvent> _history;
     private readonly Dictionary<string, List<(int At, bool IsSilent)>> _changes = new(StringComparer.Ordinal);
-    private readonly ILookup<(string Kind, string Node), ClusterEvent> _losses;
+    private readonly ILookup<string, ClusterEvent> _losses;
     private readonly long _togetherMicroseconds;
 
     public Presence(IReadOnlyList<ClusterEvent> history, ClusterTopology topology)
     {
         (_history, _togetherMicroseconds) = (history, 2_000L * topology.Timing.DeadtimeMs);
-        _losses = history.Where(e => e.Kind is EventKind.NodeDead or EventKind.HeartbeatMissed).ToLookup(e => (e.Kind, e.Node));
+        _losses = history.Where(e => e.Kind == EventKind.NodeDead).ToLookup(e => e.Node, StringComparer.Ordinal);
         foreach (var (at, e) in history.Index())
         {
             if (e.Said("peer") is { } peer && (e.Kind == EventKind.NodeUp || (e.Kind == EventKind.NodeDead && IsCredible(e))))
@@ -43,12 +43,11 @@ internal sealed class Presence
     /// <summary>
     /// A partitioned node declares all others dead. Of two nodes that do so to each other, the one that lost more is wrong.
     /// </summary>
-    /// <param name="loss">A missed heartbeat, or a peer's death.</param>
-    public bool IsCredible(ClusterEvent loss) =>
+    private bool IsCredible(ClusterEvent loss) =>
         LostBy(loss.Said("peer")!, loss) is var theirs
             && (!theirs.Contains(loss.Node) || LostBy(loss.Node, loss).Count <= theirs.Count);
 
     private HashSet<string?> LostBy(string node, ClusterEvent around) =>
-        _losses[(around.Kind, node)].Where(e => Math.Abs(e.Order - around.Order) <= _togetherMicroseconds).Select(e => e.Said("peer"))
+        _losses[node].Where(e => Math.Abs(e.Order - around.Order) <= _togetherMicroseconds).Select(e => e.Said("peer"))
             .ToHashSet(StringComparer.Ordinal);
 }

@@ -13,7 +13,12 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
     /// <summary>A probe notices a loss only after its timeout, and its clock is not a node's.</summary>
     private const double LaterMs = 2_000;
 
-    public ClusterEvent First => History[Trouble.At];
+    public ClusterEvent First => Trouble.First;
+
+    /// <value>The index of <see cref="First"/>.</value>
+    public int FirstAt { get; } = Move.Floor + History.Skip(Move.Floor).TakeWhile(e => e.Id != Trouble.First.Id).Count();
+
+    public required Departure Departure { get; init; }
 
     public ClusterEvent? Started => Move.Started is { } at ? History[at] : null;
 
@@ -22,7 +27,7 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
     public IReadOnlyList<string> Addresses { get; } = AddressesThen(Group, Move, History, End);
 
     /// <summary>From the first sign on.</summary>
-    public IEnumerable<ClusterEvent> Since => Slice(Trouble.At, End);
+    public IEnumerable<ClusterEvent> Since => Slice(FirstAt, End);
 
     /// <summary>From the starting on.</summary>
     public IEnumerable<ClusterEvent> SinceBegin => Slice(Move.Begin, End);
@@ -37,10 +42,27 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
         Slice(Move.Floor, End).LastOrDefault(e => e.Kind == EventKind.ClientGapStarted && IsOwnGap(e, Ms(e)));
 
     /// <summary>A silence began when the node was last heard, which the first sign of it tells; anything else with its sign.</summary>
-    public double SilentBeforeMs { get; } = Trouble.Cause == "node-dead" ? History[Trouble.At].Number("sinceMs") ?? 0 : 0;
+    public double SilentBeforeMs { get; } = Trouble.First.Number("sinceMs") ?? 0;
+
+    /// <summary>The moves of a group, oldest first. A move exists once there is an order, a stop, a lost lease or a start.</summary>
+    public static IEnumerable<Scene> Of(Group group, IReadOnlyList<ClusterEvent> history, Presence presence, ClusterTopology topology)
+    {
+        var moves = Move.Of(group, history);
+        foreach (var (i, move) in moves.Index())
+        {
+            var departure = new Departure(group, move, history, topology);
+            var left = departure.Proof ?? history.ElementAtOrDefault(move.Begin);
+            if (left is null || new Causes(group, move, departure, left, topology).Find() is not { } trouble)
+                continue;
+            var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Count;
+            yield return new(group, move, trouble, history, end, topology) { Presence = presence, Departure = departure };
+        }
+    }
 
     /// <summary>Milliseconds after the beginning, by the clock that orders the events of all nodes.</summary>
-    public double Ms(ClusterEvent e) => ((e.Order - First.Order) / 1000.0) + SilentBeforeMs;
+    public double Ms(ClusterEvent e) => Ms(e.Order);
+
+    public double Ms(long order) => ((order - First.Order) / 1000.0) + SilentBeforeMs;
 
     /// <summary>
     /// The events of this kind about these addresses. An agent reports a large batch as one event that names only its first address, so

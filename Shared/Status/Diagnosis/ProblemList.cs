@@ -53,12 +53,13 @@ internal sealed class ProblemList
         // Other software serves, so a missing quorum or VIP is no outage, and nothing depends on the agents yet.
         if (PortalRules.Observing(view) is { } observing)
             return [.. revisions, observing, .. WarningRules.Of(view).Select(warning => warning with { Severity = ProblemSeverity.Info })];
-        return
+        List<Finding> findings =
         [
             .. revisions, .. NodeRules.Of(view), .. WarningRules.Of(view), .. QuorumRules.Of(view), .. GroupRules.Of(view),
             .. RouteRules.Of(view), .. DirectorRules.Of(view), .. CloudRules.Of(view),
             .. ServiceRules.Of(view), .. PortalRules.Agents(view),
         ];
+        return Installation.IsUnderWay(view) ? Installation.Explain(view, findings) : findings;
     }
 
     /// <summary>An open alert outlives a restart of the portal, so it bounds the start of a problem that no report dates.</summary>

@@ -57,6 +57,8 @@ internal static class VerdictRules
             AddEvidence(view, data);
         if (word is ProblemCode.NoQuorum or "split" && view.Reports.Any(r => !r.Membership.Quorate && r.Addresses.Any(IsAnycast)))
             data["reason"] = "active-active";
+        if (word == VerdictWord.WaitingForAgents && view.Reports.Count > 0)
+            data["reason"] = Installation.Reason;
         var grade = worst is null ? "good"
             : word is "blind" or "waiting-for-agents" ? "unknown"
             : worst.Severity == ProblemSeverity.Critical ? "bad" : "warn";

@@ -9,6 +9,7 @@ namespace ClusterPortal.Server.Tests.Alerting;
 public sealed class FailoverNoticeTests
 {
     private readonly List<ClusterEvent> _events = [];
+    private readonly List<ClusterOperation> _operations = [];
     private readonly string[] _groups = [.. Enumerable.Range(0, 30).Select(n => $"g{n}")];
 
     [Theory]
@@ -55,6 +56,25 @@ public sealed class FailoverNoticeTests
         Assert.Equal((kind, "warning", "condition haproxy on lb1: dead"), (notice.Kind, notice.Severity, notice.Cause));
     }
 
+    [Fact]
+    public void A_failover_during_a_drill_names_the_drill()
+    {
+        Start(0, "lb1", OrderCause.FirstStart);
+        Add(100_000, "lb2", EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Start(100_200, "lb2", OrderCause.NodeLost);
+        _operations.Add(new()
+        {
+            Id = Guid.Empty,
+            Kind = OperationKind.Drill,
+            Subject = "Friday",
+            By = "admin",
+            StartedAt = Pictures.Now.AddMilliseconds(98_200),
+            State = OperationState.Running,
+        });
+
+        Assert.Equal("node-dead, during the drill \"Friday\"", Assert.Single(Notices()).Cause);
+    }
+
     private void Start(int ms, string node, string cause)
     {
         foreach (var group in _groups)
@@ -72,7 +92,7 @@ public sealed class FailoverNoticeTests
     {
         var topology = Samples.Topology("web") with { Groups = [.. _groups.Select(name => new Shared.Topology.Group { Name = name })] };
         var alerts = ClusterAlerts.None with { Silences = [new(silenced, DateTimeOffset.MaxValue, "ada", "")] };
-        var status = Pictures.Healthy(topology, "lb2") with { Alerts = alerts };
+        var status = Pictures.Healthy(topology, "lb2") with { Alerts = alerts, Operations = _operations };
         var arrivals = Arrival.Of(_events.FindAll(e => e.Kind == EventKind.GroupStarted), _events, topology);
         return new FailoverNotices(new PlainWording()).Of(arrivals, status, new Silencing(ClusterView.Of(status), Pictures.Now));
     }

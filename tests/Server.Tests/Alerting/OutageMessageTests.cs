@@ -77,6 +77,34 @@ public sealed class OutageMessageTests(PagingPortal paging) : IClassFixture<Pagi
         Assert.Equal(["service-dead", "server-down", "server-down", "pool-low"], Kinds(Assert.Single(receiver.Requests).Body));
     }
 
+    [Fact]
+    public async Task A_power_loss_is_one_message_with_its_failover_and_one_when_it_is_over()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        var healthy = await CreateAsync(receiver.Url);
+        await using var agent = await TestAgent.ConnectAsync(Portal, healthy.Topology.Name, "lb1");
+        await agent.HelloAsync();
+        await using var cluster = await RunAsync(healthy);
+        var service = healthy.Topology.VirtualServices[0];
+
+        cluster.Show(healthy.Without("web1").With("lb1", r => r.Directing(service, "192.0.2.21:80")));
+        await agent.EventsAsync(
+            Said(1, EventKind.NodeDead, ("peer", "web1"), ("sinceMs", "2000")),
+            Said(2, EventKind.OrderGiven, ("group", "vip"), ("reason", "start"), ("cause", OrderCause.NodeLost)),
+            Said(3, EventKind.GroupStarted, ("group", "vip")));
+        await receiver.ToldAsync("web1 is lost");
+        cluster.Show(healthy.With("lb1", r => r.Directing(service)));
+        await receiver.ToldAsync("[resolved] web1 is lost");
+
+        Assert.Equal(["node-lost server-down failover", "node-lost server-down"],
+            receiver.Requests.Select(request => string.Join(' ', Kinds(request.Body))));
+        Assert.Matches(@"(?s)web1 is lost.*What to do.*moved from web1 to lb1.*Downtime: 2 s, estimated",
+            (string?)receiver.Requests.First().Body["text"]);
+
+        static NodeEvent Said(int sequence, string kind, params (string, string)[] data) =>
+            TestAgent.Event(sequence, kind, 0, data) with { At = DateTimeOffset.UtcNow, Order = sequence };
+    }
+
     private static List<string> Kinds(JsonNode message) => [.. message["alerts"]!.AsArray().Select(alert => (string)alert!["kind"]!)];
 
     private async Task<ClusterStatus> CreateAsync(params string[] webhooks)

@@ -256,6 +256,37 @@ public sealed class AvailabilityMeterTests
         Assert.Equal(["group-down 10000", "probe 600"], Listed().Select(one => $"{one.Cause.Code} {one.DowntimeMs}"));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(400)]
+    public void A_probes_next_gap_is_not_added_to_the_failover(int pauseMs)
+    {
+        RunOn("lb1");
+        Happen(-100, "lb2", EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Happen(0, "lb2", EventKind.GroupStarted, ("group", "vip"));
+        Happen(10, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "1900"));
+        Happen(510 + pauseMs, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "500"));
+        Play(Served, 10);
+
+        Assert.Equal(1_900, Assert.Single(Listed(), one => one.FailoverId is not null).DowntimeMs);
+        Assert.Equal(2_400, Sum(Http).Total.OutageMs);
+    }
+
+    [Fact]
+    public void A_failover_is_listed_with_its_downtime_before_it_is_stored()
+    {
+        RunOn("lb1");
+        Play(Waiting.Without("lb1", "web1"), 2);
+        Happen(-600, "lb2", EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Happen(-500, "lb2", EventKind.GroupStarted, ("group", "vip"));
+        Play(Served, 1);
+        Assert.Null(Assert.Single(Listed()).FailoverId);
+
+        EventGaps.WithNewest([.. _stored.Values], _events, _last!).ToList().ForEach(Store);
+
+        Assert.Equal(2_100, Assert.Single(Listed()).DowntimeMs);
+    }
+
     private void RunOn(string node)
     {
         Happen(0, node, EventKind.GroupStarted, ("group", "vip"));

@@ -1,0 +1,151 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Live.Failovers;
+
+/// <summary>How a group left its owner: whether it did, and until when that owner could answer.</summary>
+internal sealed class Departure
+{
+    private readonly string _group;
+    private readonly string? _owner;
+    private readonly long _keepalive;
+    private readonly long _deadtime;
+
+    /// <summary>What the owner's agent said before it crashed or its machine rebooted.</summary>
+    private readonly List<ClusterEvent> _ownWords;
+
+    public Departure(Group group, Move move, IReadOnlyList<ClusterEvent> history, ClusterTopology topology)
+    {
+        _group = group.Name;
+        _owner = move.From;
+        _keepalive = topology.Timing.KeepaliveMs * 1_000L;
+        _deadtime = topology.Timing.DeadtimeMs * 1_000L;
+        Events = [.. history.Take(move.Floor..move.Begin)];
+
+        // Half of a split pair may stop only while the other is starting.
+        var end = move.To == _owner ? move.Begin : move.Started ?? move.Begin;
+        var own = history.Take(move.Floor..end).Where(e => e.Node == _owner).ToList();
+        Reboot = Reboots.Among(own).FirstOrDefault();
+        _ownWords = [.. own.TakeWhile(e => e.Id != Reboot?.Id)];
+
+        // In maintenance a group may outlast its lease.
+        var isLeftAlone = group.Unmanaged == true || topology.Nodes.Any(node => node.Name == _owner && node.Maintenance);
+        var needsLease = move.To is not null || !isLeftAlone;
+        Stop = _ownWords.Find(e => IsStop(e) || (needsLease && IsLeaseLost(e)));
+        Proof = Events.Find(e => e.Id == Stop?.Id || IsOrder(e));
+        if (Silence.Of(AboutOwner(move, topology), (Stop ?? Reboot)?.Order ?? long.MaxValue, topology.Timing) is not { } silence)
+            return;
+        var takeover = history.ElementAtOrDefault(move.Begin);
+        WasReachable = SpokeDuring(silence, takeover);
+        if (HasOutlasted(silence, Proof ?? takeover))
+            return;
+        Silence = silence;
+        if (!WasReachable && needsLease && group.Resources.Any(resource => resource is IpResource))
+            Proof ??= silence.LeaseRefusal(topology);
+    }
+
+    /// <value>From when the group was last known to run until its next start begins.</value>
+    public List<ClusterEvent> Events { get; }
+
+    /// <value>The first order, stop or lost lease. Without one nothing moves, whatever heartbeats are missed.</value>
+    public ClusterEvent? Proof { get; }
+
+    /// <value>The owner's own word that it no longer serves, if it gave one.</value>
+    public ClusterEvent? Stop { get; }
+
+    /// <value>The start of a new agent on the owner, if there was one.</value>
+    public ClusterEvent? Reboot { get; }
+
+    /// <value>The silence in which the group left, if there was one.</value>
+    public Silence? Silence { get; }
+
+    /// <value>The owner was running, and served until it lost its lease.</value>
+    public bool WasCutOff => WasReachable && Stop?.Kind == EventKind.LeaseLost;
+
+    /// <value>The portal heard the owner while its peers did not, so clients could presumably reach it too.</value>
+    private bool WasReachable { get; }
+
+    /// <summary>The last moment at which the owner is known to have served, as <see cref="NodeEvent.Order"/>; null: unknown.</summary>
+    public long? ServedUntil(ClusterEvent started)
+    {
+        if (Stop is not null)
+            return Silence is not null && IsStopLate(Stop, Silence) ? Silence.Since : Stop.Order;
+        if (Reboot is not null && WasHeardUntil(Reboot))
+            return Reboot.Order;
+        if (!WasReachable)
+            return Silence?.Since;
+
+        // The owner was cut off and never stopped: it died soon after, or ran on until it was fenced.
+        var lastWord = _ownWords[^1].Order;
+        if (lastWord < Silence?.Since + _deadtime - _keepalive)
+            return lastWord;
+        if (Events.Find(e => e.Is(EventKind.NodeFenced, "target", _owner)) is { } fenced)
+            return fenced.Order;
+        return started.Order - lastWord < _deadtime ? lastWord : null;
+    }
+
+    /// <summary>An order that moves the group. A coordinator that cannot reach the owner only keeps its own partition stopped.</summary>
+    public bool IsOrder(ClusterEvent e) => e.Is(EventKind.OrderGiven, "group", _group) && e.Said("reason") switch
+    {
+        "adopt" => false,
+        "stop" => _owner is null || e.Node == _owner || Stop?.Order <= e.Order || e.List("from").Contains(_owner, StringComparer.Ordinal),
+        _ => true,
+    };
+
+    private bool IsStop(ClusterEvent e) => e.Kind is EventKind.GroupStopping or EventKind.GroupRestarting && e.Said("group") == _group;
+
+    private bool IsLeaseLost(ClusterEvent e) => e.Kind == EventKind.LeaseLost && e.List("groups").Contains(_group, StringComparer.Ordinal);
+
+    /// <summary>A frozen owner finds its lease gone only when it wakes, and a pulled cable is older than the report of it.</summary>
+    private bool IsStopLate(ClusterEvent stop, Silence silence)
+    {
+        if (stop.Kind == EventKind.LeaseLost)
+            return !WasReachable;
+        return stop.Said("reason") == "failed" && stop.Order - silence.Since <= _keepalive;
+    }
+
+    /// <summary>The owner kept the group for longer than a lease, so other peers must have gone on hearing it.</summary>
+    private bool HasOutlasted(Silence silence, ClusterEvent? left)
+    {
+        var leaseOver = silence.Since + (2 * _deadtime);
+        if (WasReachable)
+            return left?.Order > leaseOver;
+        var stillOwned = Stop is { Kind: EventKind.LeaseLost } ? Stop.Order - _keepalive : Stop?.Order ?? long.MaxValue;
+        return _ownWords.Exists(e => e.Order > leaseOver && e.Order <= stillOwned);
+    }
+
+    /// <summary>The agent crashed, and was back before a peer gave it up. Its VIPs answered until the new agent removed them.</summary>
+    private bool WasHeardUntil(ClusterEvent reboot)
+    {
+        var rebooted = Reboots.Among(Events).Select(e => e.Node).ToHashSet(StringComparer.Ordinal);
+        return Events.Where(e => !rebooted.Contains(e.Node) && IsVerdict(e)).DistinctBy(e => e.Node, StringComparer.Ordinal)
+            .Any(first => first.Kind != EventKind.NodeUp && Silence.HeardAt(first) >= reboot.Order);
+
+        bool IsVerdict(ClusterEvent e) => e.Kind switch
+        {
+            EventKind.NodeDead or EventKind.NodeUp => e.Said("peer") == _owner,
+            EventKind.ViewAccepted => e.Order >= reboot.Order && e.List("members").Contains(_owner, StringComparer.Ordinal),
+            _ => false,
+        };
+    }
+
+    private IEnumerable<ClusterEvent> AboutOwner(Move move, ClusterTopology topology)
+    {
+        // The members stop sending to a removed node before it learns of its removal, so it declares them dead.
+        var said = Events.Where(e => _owner is not null && e.Said("peer") == _owner)
+            .Where(e => e.Node == move.To || topology.Nodes.Any(node => node.Name == e.Node));
+
+        // An owner that orders its own group's first start has rebooted, so its return does not end the outage.
+        var hasForgotten = Events.Exists(e => IsOrder(e) && e.Node == _owner && e.Said("cause") == OrderCause.FirstStart);
+        return hasForgotten && (Stop ?? Reboot) is null ? said.Where(e => e.Kind != EventKind.NodeUp) : said;
+    }
+
+    /// <summary>Ids rise as the portal stores events, so what the owner could deliver only after the takeover does not count.</summary>
+    private bool SpokeDuring(Silence silence, ClusterEvent? takeover)
+    {
+        var from = silence.Since + _keepalive;
+        var until = silence.Since + _deadtime + (_keepalive / 2);
+        var storedBefore = takeover?.Id ?? long.MaxValue;
+        return _ownWords.Exists(e => e.Order > from && e.Order < until && e.Id < storedBefore);
+    }
+}
