@@ -14,6 +14,9 @@ public sealed partial record FormField(string Name, FieldKind Kind, string? Help
     /// <summary><c>startTimeoutMs</c> as "start timeout (ms)".</summary>
     public string Label { get; } = LabelOf(Name);
 
+    /// <summary>Of names with values: the values are whole numbers.</summary>
+    public bool HoldsNumbers { get; init; }
+
     public static string LabelOf(string name)
     {
         var unit = name.EndsWith("Ms", StringComparison.Ordinal) ? "ms" : name.EndsWith("Seconds", StringComparison.Ordinal) ? "s" : null;

@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Editing;
 
-/// <summary>The published JSON Schema of the topology, read for completion and for the names of places.</summary>
+/// <summary>The published JSON Schema of the topology, read for completion, the names of places and the reference.</summary>
 public static class FormSchema
 {
     public static readonly JsonObject Root = JsonNode.Parse(TopologySchema.Text)!.AsObject();
@@ -68,9 +68,13 @@ public static class FormSchema
             : types.Contains("object") ? schema["properties"] is null ? FieldKind.Pairs : FieldKind.Part
             : FieldKind.Text;
         JsonArray choices = kind == FieldKind.Switch ? ["true", "false"] : (schema["enum"] ?? items?["enum"]) as JsonArray ?? [];
+        var valueTypes = (schema["additionalProperties"] as JsonObject)?["type"]?.ToJsonString();
         var optional = types.Contains("null") || choices.Contains(null);
         return new FormField(name, kind, help, required, optional, [.. choices.Select(c => (string?)c).OfType<string>()],
-            kind == FieldKind.Parts ? items : kind == FieldKind.Part ? schema : null);
+            kind == FieldKind.Parts ? items : kind == FieldKind.Part ? schema : null)
+        {
+            HoldsNumbers = valueTypes?.Contains("integer", StringComparison.Ordinal) == true,
+        };
     }
 
     /// <summary>The exporter refers to what it has written before.</summary>
