@@ -50,6 +50,16 @@ public sealed class ServiceDialogTests : DialogCircuit
     }
 
     [Fact]
+    public void A_removed_service_leaves_the_list_of_its_director()
+    {
+        var lvs = Start.Groups[0];
+        lvs = lvs with { Resources = [lvs.Resources[0], new DirectorResource { Name = "ipvs", VirtualServices = ["http", "smtp"] }] };
+        Store(Start with { Groups = [lvs], VirtualServices = [Http, Http with { Name = "smtp", Port = 25 }] });
+        Draw<PartButtons>(p => p.Add(b => b.Part, TopologyPart.Service("smtp")).Add(b => b.Only, PartVerb.Remove)).Find("button").Click();
+        Assert.Equal(["http"], Assert.IsType<DirectorResource>(Apply().Groups[0].Resources[1]).VirtualServices);
+    }
+
+    [Fact]
     public void A_duplicate_keeps_the_settings_and_asks_for_the_port_and_the_secret()
     {
         Store(Http with { Quiescent = true, Check = WithLogin, RealServers = [new() { Address = "192.168.2.9", Port = 80, Weight = 4 }] });

@@ -26,6 +26,13 @@ internal static class ServiceHolder
             tables[0].Add((JsonNode)name);
     }
 
+    /// <summary>Takes a removed service off the directors' lists. A last name stays, because an empty list would mean all.</summary>
+    public static void Release(JsonObject document, string service)
+    {
+        foreach (var table in document.All("groups").SelectMany(Tables).Where(table => table.Count > 1))
+            table.RemoveAll(held => held?.ToString() == service);
+    }
+
     private static void AddTable(JsonObject document, JsonObject group) => group.AddCopy("resources", new JsonObject
     {
         ["kind"] = "director",

@@ -21,6 +21,8 @@ public sealed class VerbForm(IStringLocalizer words, PartVerb verb, TopologyPart
             part.RemoveFrom(document);
         else
             part.In(document)["disabled"] = verb == PartVerb.Stop;
+        if (verb == PartVerb.Remove && part.List == "virtualServices")
+            ServiceHolder.Release(document, part.Name);
         return document;
     }
 }
