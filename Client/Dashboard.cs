@@ -1,5 +1,6 @@
 using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Model.Editing;
+using ClusterPortal.Client.Model.Live;
 using ClusterPortal.Client.Model.Manual;
 using ClusterPortal.Client.Text;
 using Microsoft.AspNetCore.Builder;
@@ -21,6 +22,7 @@ public static class Dashboard
     {
         services.AddSingleton(typeof(IStringLocalizer<>), typeof(TextBook<>));
         services.TryAddSingleton(TimeProvider.System);
+        services.AddSingleton<Uptimes>();
         return services.AddScoped<Pulse>().AddScoped<Drafts>();
     }
 

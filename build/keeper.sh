@@ -50,6 +50,7 @@ start_host() {
   elif [ "$1" = client ]; then
     briefly supervise client probe "$agent_program" probe --state-dir "$data/nodes/client" \
       --target http://192.168.2.254/lvs_testpage.html --interval-ms 20
+    start_api_client
   fi
   set_state "$1" on
 }
@@ -65,16 +66,25 @@ start_agent() {
 }
 
 start_web_server() {
-  local pages=$runtime/pages/$1
+  local pages=$runtime/pages/$1 web_port
   mkdir -p "$pages"
   printf '<!doctype html><title>%s</title><p>test Page of %s\n' "$1" "$1" | tee "$pages/lvs_testpage.html" >"$pages/index.html"
-  supervise "$1" web busybox httpd -f -p 0.0.0.0:80 -h "$pages"
-  web_supervisors[$1]=$!
+  for web_port in 80 8080; do
+    supervise "$1" web busybox httpd -f -p "0.0.0.0:$web_port" -h "$pages"
+    web_supervisors[$1]+=" $!"
+  done
 }
 
 stop_web_server() {
-  [ -z "${web_supervisors[$1]:-}" ] || kill -TERM "${web_supervisors[$1]}" 2>/dev/null || true
+  local pid
+  for pid in ${web_supervisors[$1]:-}; do kill -TERM "$pid" 2>/dev/null || true; done
   web_supervisors[$1]=
+}
+
+# The probe asks only the service http. These few requests a second give the service api some traffic too.
+start_api_client() {
+  supervise client api sh -c \
+    'while sleep 1; do curl -s -m 1 --fail-early --noproxy "*" "http://192.168.2.254:8080/?[1-9]"; done >/dev/null'
 }
 
 # host, name of the log, command: runs it on the host under the host's name, again a second after it ended (as systemd would).

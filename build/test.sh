@@ -128,7 +128,7 @@ static_checks() {
   shellcheck --external-sources --check-sourced portal build/compose/{*,stand-ins/postgres}.sh Server/Install/node.sh build/lab/*
   shellcheck --external-sources .ci/run build/{install-packages,peer-layer,fresh-machine} build/guides/{machine,first-boot,guest-init}
   shellcheck --external-sources --check-sourced build/databases/{run,boot,fence_lab,recording}
-  shellcheck build/machines/{boot,qemu-root,client,arm64-init} build/ansible/roles/*/files/*.sh
+  shellcheck build/empty-demo build/machines/{boot,qemu-root,client,arm64-init} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
   check_collection
   dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build

@@ -49,6 +49,9 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
     /// <summary>The person changes topologies, and this is the present.</summary>
     public bool MayEdit => Past is null && Person?.Allows(Cluster, Roles.Admin) == true;
 
+    /// <summary>The present state comes from memory, so the first drawing of a page does not wait for the database.</summary>
+    public bool MayReadHistory => RendererInfo.IsInteractive && Status?.PortalTrouble != Codes.DatabaseAway;
+
     [Inject]
     public IPortal Portal { get; set; } = null!;
 

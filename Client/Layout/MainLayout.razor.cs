@@ -1,6 +1,7 @@
 using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Routing;
 using Microsoft.AspNetCore.Components.Web;
@@ -15,6 +16,7 @@ public sealed partial class MainLayout : IDisposable
     private ErrorBoundary? _boundary;
     private Place _place = new(null, "", "/");
     private IReadOnlyList<string> _clusters = [];
+    private MenuCluster? _cluster;
     private PortalUser? _user;
     private DisplayZone _browserZone = DisplayZone.Utc;
     private bool _utc;
@@ -70,17 +72,30 @@ public sealed partial class MainLayout : IDisposable
     {
         var names = clusters.Select(c => c.Cluster.Name).Order(StringComparer.Ordinal).ToList();
         var alerts = clusters.Sum(c => c.OpenAlerts.Count);
-        if (alerts == _alerts && names.SequenceEqual(_clusters, StringComparer.Ordinal))
+        var cluster = ClusterForMenu();
+        if (alerts == _alerts && cluster == _cluster && names.SequenceEqual(_clusters, StringComparer.Ordinal))
             return;
-        (_clusters, _alerts) = (names, alerts);
+        _clusters = names;
+        _alerts = alerts;
+        _cluster = cluster;
         StateHasChanged();
     });
 
     private void OnLocationChanged(object? sender, LocationChangedEventArgs change) => _ = InvokeAsync(() =>
     {
         _place = Where();
+        _cluster = ClusterForMenu();
         StateHasChanged();
     });
+
+    /// <summary>On the pages of the whole portal, the menu keeps the cluster that was opened last.</summary>
+    private MenuCluster? ClusterForMenu()
+    {
+        var name = _place.Cluster ?? _cluster?.Name;
+        if (name is null || Portal.WatchCluster(name)?.Now is not { } status)
+            return null;
+        return new(name, ClusterView.Of(status).Verdict.Grade, status.Topology.VirtualServices.Count, status.Nodes.Count);
+    }
 
     private Place Where() => Place.Of(Navigation.ToBaseRelativePath(Navigation.Uri));
 }

@@ -20,19 +20,23 @@ public sealed record MenuPage(string Entry, string Section, string Title, string
     public static readonly IReadOnlyList<MenuPage> Cluster =
     [
         new("Nav_Map", "map", "Nav_Map", "m", OfCluster: true),
-        new("Nav_History", "failover", "Nav_Failover", "f", OfCluster: true),
+        new("Nav_Services", "services", "Nav_Services", "v", OfCluster: true),
+        new("Nav_Nodes", "nodes", "Nav_Nodes", "b", OfCluster: true),
+        new("Nav_History", "incidents", "Nav_Incidents", "c", OfCluster: true),
+        new("Nav_History", "failover", "Failover_Title", "f", OfCluster: true),
         new("Nav_History", "events", "Nav_Events", "e", OfCluster: true),
         new("Nav_History", "operations", "Nav_Operations", "p", OfCluster: true),
+        new("Nav_WhatIf", "what-if", "Nav_WhatIf", "w", OfCluster: true),
         new("Nav_Configuration", "topology", "Nav_Topology", "t", OfCluster: true),
         new("Nav_Configuration", "settings", "Nav_Settings", "s", OfCluster: true),
         new("Nav_Configuration", "alerting", "Nav_Alerting", "n", OfCluster: true),
         new("Nav_Configuration", "revisions", "Nav_Revisions", "r", OfCluster: true),
-        new("Nav_WhatIf", "what-if", "Nav_WhatIf", "w", OfCluster: true),
     ];
 
     public static readonly IReadOnlyList<MenuPage> Portal =
     [
         new("Nav_Administration", "access", "Nav_Access", "u"),
+        new("Nav_Administration", "mail", "Nav_Mail", "x"),
         new("Nav_Administration", "audit", "Nav_Audit", "a"),
         new("Nav_Manual", ManualFiles.Root, "Nav_Manual", "d"),
         new("Nav_Manual", "help", "Nav_Help", "h"),
@@ -40,9 +44,24 @@ public sealed record MenuPage(string Entry, string Section, string Title, string
 
     public static readonly IReadOnlyList<MenuPage> All = [.. Fleet, .. Cluster, .. Portal];
 
+    public string Icon => Entry switch
+    {
+        "Nav_Overview" => "layout-grid",
+        "Nav_Alerts" => "bell",
+        "Nav_Map" => "activity",
+        "Nav_Services" => "split",
+        "Nav_Nodes" => "server",
+        "Nav_History" => "history",
+        "Nav_WhatIf" => "flask-conical",
+        "Nav_Configuration" => "file-code",
+        "Nav_Administration" => "settings",
+        _ => "book-open",
+    };
+
     public static MenuPage? At(Place place) => All.FirstOrDefault(page => page.Section == place.Section switch
     {
-        "groups" or "nodes" or "services" or "connectivity" or "drift" => "map",
+        "groups" => "services",
+        "connectivity" or "drift" => "nodes",
         "import" => "new",
         var section => section,
     });
@@ -57,7 +76,7 @@ public sealed record MenuPage(string Entry, string Section, string Title, string
     /// <summary>An admin of some clusters enrols their nodes and reads their audit log, but creates no cluster.</summary>
     public bool IsOfferedTo(PortalUser? user) => Section switch
     {
-        "new" => user?.ToRights().Everywhere == Roles.Admin,
+        "new" or "mail" => user?.ToRights().Everywhere == Roles.Admin,
         "access" or "audit" => user?.ToRights().Highest.Role == Roles.Admin,
         _ => true,
     };

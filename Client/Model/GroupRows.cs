@@ -18,6 +18,8 @@ public sealed record GroupRow(Group Declared, string? Node, GroupState State, st
 
     /// <value>No node reports it, but one that does not reach the portal may run it.</value>
     public bool IsUnknown { get; init; }
+
+    public string Grade => IsUnknown ? "unknown" : Grades.Of(State);
 }
 
 public static class GroupRows

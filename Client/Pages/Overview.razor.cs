@@ -1,4 +1,3 @@
-using ClusterPortal.Client.Layout;
 using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
@@ -11,7 +10,7 @@ namespace ClusterPortal.Client.Pages;
 public sealed partial class Overview
 {
     private readonly Watch<IReadOnlyList<ClusterSummary>> _watch = new();
-    private readonly Dictionary<string, IReadOnlyList<FailoverStory>> _pastFailovers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ClusterStatus> _pastStatuses = new(StringComparer.Ordinal);
     private IReadOnlyList<ClusterSummary>? _clusters;
     private IDisposable? _beat;
     private DateTimeOffset? _past;
@@ -69,16 +68,17 @@ public sealed partial class Overview
             if (await Portal.StatusAt(cluster.Cluster.Name, at) is not { } status)
                 continue;
             then.Add(ClusterJudge.Summary(status, status.At));
-            _pastFailovers[cluster.Cluster.Name] = status.Failovers;
+            _pastStatuses[cluster.Cluster.Name] = status;
         }
 
         return ClusterJudge.WorstFirst(then);
     }
 
-    private string To(string cluster, string section) => Moment.In(Place.To(cluster, section), _past);
+    /// <summary>Null if the cluster has just been deleted.</summary>
+    private ClusterStatus? StatusOf(string cluster) =>
+        _past is null ? Portal.WatchCluster(cluster)?.Now : _pastStatuses.GetValueOrDefault(cluster);
 
-    private IEnumerable<FailoverStory> FailoversOf(string cluster) =>
-        (_past is null ? Portal.WatchCluster(cluster)?.Now.Failovers : _pastFailovers.GetValueOrDefault(cluster)) ?? [];
+    private IEnumerable<FailoverStory> FailoversOf(string cluster) => StatusOf(cluster)?.Failovers ?? [];
 
     private string Alerts() =>
         _clusters!.Sum(c => c.OpenAlerts.Count) is > 0 and var open ? L.Say("Overview_Alerts", ("n", open)) : L.Say("Overview_NoAlerts");

@@ -58,6 +58,9 @@ public static class Ages
         _ => (value / 1_000_000_000_000).ToString(CultureInfo.InvariantCulture) + "T",
     };
 
+    /// <summary>A dash stands for a value that nobody has measured.</summary>
+    public static string Short(ulong? value) => value is { } known ? Short(known) : "–";
+
     private static readonly NumberFormatInfo Grouping = new() { NumberGroupSeparator = "\u202f" };
 
     private static string Whole(double value) => Math.Floor(value).ToString("0", CultureInfo.InvariantCulture);

@@ -1,11 +1,8 @@
 // Draws the traffic charts with uPlot. Blazor owns the elements and the texts; this module owns what is inside each element.
 import uPlot from './lib/uplot/uPlot.esm.js';
 
-const HEIGHT = 190;
-const PALETTE = [
-  ['#0072b2', '#56b4e9'], ['#c25400', '#f0a04b'], ['#00805d', '#4cc9a0'], ['#a8457f', '#e79bc8'],
-  ['#7a6a00', '#d9cf55'], ['#5b4bc4', '#a99cff'], ['#00798a', '#4fd0e0'], ['#8a4b2d', '#d0a088'],
-].map(([light, dark]) => `light-dark(${light}, ${dark})`);
+const HEIGHT = 210;
+const TICKS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440, 2880, 4320].map(minutes => minutes * 60);
 
 const charts = new Map();
 
@@ -72,17 +69,24 @@ function drawMarks(plot, chart, colours) {
   const { ctx, bbox } = plot;
   const px = uPlot.pxRatio;
   ctx.save();
-  Object.assign(ctx, { font: `${10 * px}px sans-serif`, textAlign: 'center', textBaseline: 'bottom', lineWidth: px });
-  for (const mark of chart.marks) {
+  Object.assign(ctx, { font: `${11 * px}px Inter, sans-serif`, textAlign: 'left', textBaseline: 'bottom', lineWidth: px });
+  ctx.setLineDash([3 * px, 3 * px]);
+  const labelled = [];
+  // Where two labels would overlap, a failover's wins. The list below the chart has them all.
+  for (const mark of chart.marks.toSorted((a, b) => (b.kind === 'failover') - (a.kind === 'failover'))) {
     const x = Math.round(plot.valToPos(mark.at, 'x', true));
     if (x < bbox.left || x > bbox.left + bbox.width) continue;
-    ctx.strokeStyle = ctx.fillStyle = colours[mark.kind];
-    ctx.setLineDash(mark.kind === 'revision' ? [3 * px, 3 * px] : []);
+    Object.assign(ctx, { strokeStyle: colours[mark.kind], fillStyle: colours[mark.kind] });
+    const width = ctx.measureText(mark.text).width + 8 * px;
+    const left = Math.min(x, bbox.left + bbox.width - width);
+    const hasRoom = labelled.every(other => left > other.right || left + width < other.left);
     ctx.beginPath();
     ctx.moveTo(x, bbox.top);
-    ctx.lineTo(x, bbox.top + bbox.height);
+    ctx.lineTo(x, bbox.top + (hasRoom ? bbox.height : 9 * px));
     ctx.stroke();
-    ctx.fillText(mark.symbol, x, bbox.top);
+    if (!hasRoom) continue;
+    ctx.fillText(mark.text, left, bbox.top - 2 * px);
+    labelled.push({ left, right: left + width });
   }
   ctx.restore();
 }
@@ -97,28 +101,30 @@ function lonely(plot, series) {
 function options(element, chart) {
   const timeZone = window.clusterPortal?.timeZone?.() ?? 'UTC';
   const time = clock(timeZone);
-  const [soft, line, text] = ['--text-soft', '--line', '--text'].map(name => colour(element, `var(${name})`));
-  const marks = { failover: colour(element, 'var(--bad)'), start: soft, revision: colour(element, 'var(--vip)') };
-  const axis = { stroke: soft, font: '11px sans-serif', grid: { stroke: line, width: 1 }, ticks: { show: false } };
+  const [soft, line] = ['--text-soft', '--line'].map(name => colour(element, `var(${name})`));
+  const marks = { failover: colour(element, 'var(--bad)'), start: soft, revision: soft };
+  const axis = { stroke: soft, font: '11px Inter, sans-serif', grid: { stroke: line, width: 1 }, ticks: { show: false } };
+  const emptySteps = chart.gaps.find(([first]) => first === 0)?.[1] ?? 0;
+  const start = chart.from + emptySteps * chart.step;
   const end = chart.from + chart.lines[0].values.length * chart.step;
   const tick = label => label.endsWith('00:00') ? label.slice(5, 10) : label.slice(11);
   return {
     width: element.clientWidth,
     height: HEIGHT,
-    padding: [14, 16, 0, 0],
+    padding: [18, 16, 0, 0],
     tzDate: seconds => uPlot.tzDate(new Date(seconds * 1000), timeZone),
-    cursor: { y: false, drag: { x: false }, sync: { key: 'traffic' } },
-    scales: { x: { range: [chart.from, end] }, y: { range: (_, __, most) => [0, most > 0 ? most * 1.1 : 1] } },
+    cursor: { y: false, drag: { x: false } },
+    scales: { x: { range: [start, end] }, y: { range: (_, __, most) => [0, most > 0 ? most * 1.1 : 1] } },
     axes: [
-      { ...axis, size: 24, space: 60, values: (_, ticks) => ticks.map(seconds => tick(time(seconds))) },
+      { ...axis, size: 24, space: 90, incrs: TICKS, grid: { show: false }, values: (_, ticks) => ticks.map(seconds => tick(time(seconds))) },
       { ...axis, size: 52, values: (_, ticks) => ticks.map(number) },
     ],
     series: [
       { label: chart.time, value: (_, seconds) => seconds == null ? '–' : time(seconds - chart.step / 2) },
       ...chart.lines.map(({ label, colour: index }) => {
-        const stroke = index < 0 ? text : colour(element, PALETTE[index % PALETTE.length]);
+        const stroke = index < 0 ? soft : colour(element, `var(--series-${index})`);
         return {
-          label, stroke, width: index < 0 ? 2 : 1.5,
+          label, stroke, width: index < 0 ? 1 : 2,
           points: { show: false, filter: lonely, size: 5, fill: stroke },
           value: (_, value, __, at) => at == null ? '–' : value == null ? chart.noData : number(value),
         };

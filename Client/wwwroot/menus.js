@@ -5,7 +5,7 @@ document.addEventListener('beforetoggle', ({ target: menu, newState }) => {
     const button = menu.previousElementSibling.getBoundingClientRect();
     const fitsBelow = button.bottom + menu.offsetHeight <= innerHeight;
     menu.style.top = `${scrollY + (fitsBelow ? button.bottom : Math.max(0, button.top - menu.offsetHeight))}px`;
-    menu.style.left = `${scrollX + Math.max(0, button.right - menu.offsetWidth)}px`;
+    menu.style.left = `${scrollX + Math.max(8, button.right - menu.offsetWidth)}px`;
   });
 }, true);
 document.addEventListener('click', event => event.target.closest?.('.action-menu:popover-open')?.hidePopover());

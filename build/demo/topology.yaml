@@ -1,4 +1,4 @@
-# The cluster of "./portal up". The folder lvs-dr-pair has the same service as heartbeat and ldirectord files, to try an import.
+# The cluster of "./portal up". The folder lvs-dr-pair has its service http as heartbeat and ldirectord files, to try an import.
 name: lvs-dr-pair
 failback: { mode: "on" }
 paths:
@@ -42,3 +42,21 @@ virtualServices:
       - { address: 192.168.2.251, port: 80 }
       - { address: 192.168.2.252, port: 80 }
       - { address: 192.168.2.253, port: 80 }
+  - name: api
+    group: web
+    address: 192.168.2.254
+    port: 8080
+    scheduler: wrr
+    quiescent: false
+    check:
+      type: negotiate
+      service: http
+      request: /lvs_testpage.html
+      receive: test Page
+      intervalMs: 5000
+      timeoutMs: 5000
+      failureCount: 1
+      recoveryCount: 1
+    realServers:
+      - { address: 192.168.2.252, port: 8080, weight: 2 }
+      - { address: 192.168.2.253, port: 8080 }

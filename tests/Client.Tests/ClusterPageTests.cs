@@ -5,14 +5,15 @@ using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using Microsoft.AspNetCore.Components;
 
 namespace ClusterPortal.Client.Tests;
 
-/// <summary>One page shows a cluster and acts on it.</summary>
+/// <summary>The pages of a cluster act on what they show.</summary>
 public sealed class ClusterPageTests : Circuit
 {
     private const string Primary = "dialog button.primary";
-    private const string SecondServer = "#services tbody tr:nth-child(2)";
+    private const string SecondServer = "#servers tbody tr:nth-child(2)";
 
     private ClusterTopology Sent => CanonicalJson.Read(Portal.Calls[^1][Portal.Calls[^1].IndexOf('{', StringComparison.Ordinal)..]);
 
@@ -22,7 +23,7 @@ public sealed class ClusterPageTests : Circuit
     public void A_group_is_stopped_or_started_after_its_plan(bool disabled, string button, string verb)
     {
         Store(Samples.Topology() with { Groups = [Samples.Topology().Groups[0] with { Disabled = disabled }] });
-        var page = Press(Visit(), "#groups", button);
+        var page = Press(Visit("services"), "#groups", button);
         Assert.Equal(["plan web-pair"], Portal.Calls);
         Assert.StartsWith($"clusterportal {verb} lvs -c web-pair --reason=", page.Find(".cli pre").TextContent);
         page.Find(Primary).Click();
@@ -33,11 +34,9 @@ public sealed class ClusterPageTests : Circuit
     [Fact]
     public void An_edit_keeps_what_somebody_else_changed_while_its_form_was_open()
     {
-        var page = Press(Visit(), SecondServer, "Edit…");
-        page.FindAll("dialog label.field").First(l => l.TextContent.StartsWith("weight", StringComparison.Ordinal))
-            .QuerySelector("input")!.Change("7");
+        var page = Press(Visit("services/http"), SecondServer, "Edit…");
         Store(CanonicalJson.Read(TopologyPart.Server("http", "192.168.2.253:80").With(Samples.Topology(), "drain", true)!));
-        page.Find(Primary).Click();
+        page.Find("dialog [name=weight]").Change("7");
         page.Find(Primary).Click();
         Assert.StartsWith("apply", Portal.Calls[^1]);
         Assert.True(Sent.VirtualServices[0].RealServers[1] is { Address: "192.168.2.253", Weight: 7, Drain: true });
@@ -48,7 +47,7 @@ public sealed class ClusterPageTests : Circuit
     {
         FenceDevice own = new() { Name = "own", Agent = "fence_ipmilan", Nodes = ["lvs-master"] };
         Store(Samples.Topology() with { FenceDevices = [own, own with { Name = "shared", Nodes = ["lvs-master", "web1"] }] });
-        Press(Visit(), "#nodes tbody tr:first-child", "Remove…").Find(Primary).Click();
+        Press(Visit("nodes"), "#nodes tbody tr:first-child", "Remove…").Find(Primary).Click();
         Assert.DoesNotContain("lvs-master", CanonicalJson.Write(Sent));
         Assert.Equal(["web1"], Assert.Single(Sent.FenceDevices).Nodes);
     }
@@ -58,7 +57,7 @@ public sealed class ClusterPageTests : Circuit
     [InlineData("Remove…")]
     public void A_part_that_is_gone_changes_nothing(string button)
     {
-        var page = Visit();
+        var page = Visit("services/http");
         Store(Samples.Topology() with { VirtualServices = [] });
         Assert.NotEmpty(Press(page, SecondServer, button).FindAll("dialog [role=alert]"));
         Assert.Empty(Portal.Calls);
@@ -68,15 +67,16 @@ public sealed class ClusterPageTests : Circuit
     public void An_operator_acts_in_place_and_sees_the_command()
     {
         Portal.User = new PortalUser("li", Roles.Operator);
-        var page = Press(Visit(), "#nodes tbody tr:first-child", "Standby…");
+        var page = Press(Visit("nodes"), "#nodes tbody tr:first-child", "Standby…");
         Assert.Equal("clusterportal standby lvs-master -c web-pair", page.Find(".cli pre").TextContent);
-        Assert.Equal(["Drain", "Check now"], page.FindAll(SecondServer + " [popover] button").Select(b => b.TextContent));
+        var buttons = Visit("services/http").FindAll(SecondServer + " button:not(.more)");
+        Assert.Equal(["Drain", "Check now"], buttons.Select(b => b.TextContent));
     }
 
     [Fact]
     public void Taking_a_node_out_of_service_shows_its_three_steps_and_the_command()
     {
-        var page = Press(Visit(), "#nodes tbody tr:first-child", "Take out of service…");
+        var page = Press(Visit("nodes"), "#nodes tbody tr:first-child", "Take out of service…");
 
         Assert.Equal(["Drain lvs-master as a real server of http", "Move its groups away: lvs", "Silence its alerts"],
             page.FindAll("dialog .steps strong").Select(step => step.TextContent));
@@ -103,7 +103,7 @@ public sealed class ClusterPageTests : Circuit
         var topology = status.Topology with { Nodes = [left, .. status.Topology.Nodes.Skip(1)] };
         Portal.Status = status with { Topology = topology, Operations = [operation] };
 
-        var page = Press(Visit(), "#nodes tbody tr:first-child", "Return to service…");
+        var page = Press(Visit("nodes"), "#nodes tbody tr:first-child", "Return to service…");
 
         Assert.Equal("lvs-master can be switched off.", page.Find(".operation .findings").TextContent);
         Assert.Equal("clusterportal in-service lvs-master -c web-pair", page.Find(".cli pre").TextContent);
@@ -121,16 +121,20 @@ public sealed class ClusterPageTests : Circuit
     {
         var lost = Samples.FailedOver();
         Portal.Status = lost with { Nodes = [lost.Nodes[0] with { Report = null, ReportedAt = null }, .. lost.Nodes.Skip(1)] };
-        var row = Visit().Find("#nodes tbody tr").TextContent;
+        var row = Visit("nodes").Find("#nodes tbody tr").TextContent;
         Assert.Contains("unresponsive", row);
         Assert.Contains("Confirm it is off", row);
     }
 
-    [Fact]
-    public void A_viewer_has_no_buttons()
+    [Theory]
+    [InlineData("map")]
+    [InlineData("groups")]
+    [InlineData("nodes")]
+    [InlineData("services/http")]
+    public void A_viewer_has_only_buttons_that_choose_a_view(string section)
     {
         (Portal.User, Portal.Status) = (new PortalUser("li", Roles.Viewer), Samples.Healthy() with { Demonstration = true });
-        Assert.Empty(Visit("groups").FindAll("button:not(#now [aria-pressed])"));
+        Assert.Empty(Visit(section).FindAll("button:not([aria-pressed], thead button), input[type=checkbox]"));
     }
 
     [Theory]
@@ -138,7 +142,7 @@ public sealed class ClusterPageTests : Circuit
     [InlineData("drift")]
     public void Details_are_folded_unless_the_address_names_them(string section)
     {
-        Assert.Empty(Visit().FindAll("details[open], details table"));
+        Assert.Empty(Visit("nodes").FindAll("details[open], details table"));
         Assert.Equal(section, Assert.Single(Visit(section).FindAll("details[open]")).Id);
     }
 
@@ -146,18 +150,19 @@ public sealed class ClusterPageTests : Circuit
     public void Without_reports_a_group_is_unknown_and_the_map_has_no_rates()
     {
         var page = Visit();
-        Assert.Contains("connections/s", page.Find(".path").TextContent);
+        Assert.Contains(" /s", page.Find(".path").TextContent);
         Clock.Advance(TimeSpan.FromSeconds(9));
-        page.WaitForElement(".group .state.unknown");
-        Assert.DoesNotContain("Not running", page.Find("#groups").TextContent);
-        Assert.DoesNotContain("connections/s", page.Find(".path").TextContent);
+        page.WaitForElement(".path .nodes .box.unknown");
+        Assert.Empty(page.FindAll(".unheld"));
+        Assert.DoesNotContain("Not running", Visit("groups").Find(".group:has(.pill.unknown)").TextContent);
+        Assert.DoesNotContain(" /s", page.Find(".path").TextContent);
     }
 
     [Fact]
     public void A_real_server_shows_its_name()
     {
         Store(CanonicalJson.Read(TopologyPart.Server("http", "192.168.2.253:80").With(Samples.Topology(), "name", "blue")!));
-        Assert.Contains("192.168.2.253:80 blue", Visit().FindAll("#services tbody th").Select(cell => cell.TextContent));
+        Assert.Equal("blue", Visit("services/http").Find(SecondServer + " th strong").TextContent);
     }
 
     [Theory]
@@ -172,7 +177,7 @@ public sealed class ClusterPageTests : Circuit
         Assert.Equal(limited, Render<Overview>().FindAll("a[href=new]").Count == 0);
     }
 
-    private static IRenderedComponent<Map> Press(IRenderedComponent<Map> page, string where, string button)
+    private static IRenderedComponent<IComponent> Press(IRenderedComponent<IComponent> page, string where, string button)
     {
         page.FindAll(where + " button").Single(b => b.TextContent == button).Click();
         return page;

@@ -13,7 +13,7 @@ public sealed class CutOverPanelTests : Circuit
         var healthy = Samples.Healthy();
         Portal.Status =
             healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Groups = [], CutOver = found } })] };
-        var page = Visit("nodes");
+        var page = Visit();
         Assert.Contains("ClusterPortal does not fail over", page.Markup);
         Assert.Contains("Running or enabled: keepalived", page.Markup);
         Assert.Contains("a weight differs", page.Markup);

@@ -23,8 +23,8 @@ public sealed class LiveIndicatorTests : Circuit
     }
 
     [Theory]
-    [InlineData("en", "live · ")]
-    [InlineData("zh-Hans", "实时 · ")]
+    [InlineData("en", "Live")]
+    [InlineData("zh-Hans", "实时")]
     public void A_connected_page_is_live_and_carries_the_text_for_a_lost_connection(string culture, string live)
     {
         Use(culture);

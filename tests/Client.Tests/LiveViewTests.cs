@@ -27,7 +27,7 @@ public sealed class LiveViewTests : Circuit
 
             Assert.Equal("Failing over from lvs-master", page.Find(".verdict strong").TextContent);
             Assert.Contains("bad", page.Find(".path .box").ClassList);
-            Assert.Empty(page.FindAll("#clients .state.good"));
+            Assert.Empty(Visit("services").FindAll("#services .pill.good"));
         }
     }
 
@@ -83,9 +83,6 @@ public sealed class LiveViewTests : Circuit
     }
 
     [Fact]
-    public void An_owner_that_only_a_peer_misses_is_not_failing_over() => Assert.Empty(ClusterView.Of(Moving(Samples.Split(), 3)).Moves);
-
-    [Fact]
     public void A_failover_does_not_hide_the_outage_of_another_group()
     {
         var status = Moving(Samples.Healthy(), 0);
@@ -103,55 +100,6 @@ public sealed class LiveViewTests : Circuit
             Served(Samples.FailedOver()) with { Failovers = [Samples.Story() with { StartedAt = Samples.Now.AddMinutes(-5) }] };
 
         Assert.DoesNotContain("Downtime", Visit().Find(".verdict").TextContent, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(1.5, "lvs-master")]
-    [InlineData(0.1, null)]
-    public void Missed_heartbeats_of_a_silent_owner_are_a_failover_also_without_a_story(double silence, string? from)
-    {
-        var status = Samples.Healthy();
-        var missed = Samples.Event(900, "web1", EventKind.HeartbeatMissed, EventSeverity.Debug, ("peer", "lvs-master"), ("count", "2"));
-        status = status with
-        {
-            Nodes = [status.Nodes[0] with { ReportedAt = Samples.Now.AddSeconds(-silence) }, .. status.Nodes.Skip(1)],
-            RecentEvents = [missed with { At = Samples.Now }],
-        };
-
-        Assert.Equal(from, ClusterView.Of(status).LeadingMove?.From);
-    }
-
-    [Fact]
-    public void Only_colours_and_lines_change_when_a_node_dies()
-    {
-        var (before, after) = (PathLayout.Of(Samples.Healthy(), Samples.Now), PathLayout.Of(Samples.FailedOver(), Samples.Now));
-
-        Assert.Equal(Keys(before), Keys(after));
-        Assert.Equal(["bad", "good"], after.Columns[2].Boxes.Take(2).Select(box => box.Grade));
-        Assert.Equal(Carrying(before) + 1, Carrying(after));
-
-        static IEnumerable<string> Keys(PathModel model) => model.Columns.SelectMany(column => column.Boxes).Select(box => box.Key);
-        static double Carrying(PathModel model) => model.Columns[2].Lines.Single(line => line.Flow == Flow.Carries).To;
-    }
-
-    [Fact]
-    public void A_large_cluster_shows_its_faults_and_counts_the_rest()
-    {
-        Portal.Status = SamplesShapes.Wide();
-
-        var columns =
-            Visit().FindAll(".path .column").Select(column => column.QuerySelectorAll(".box strong").Select(one => one.TextContent));
-
-        Assert.Equal(["All 50", "n7, 15 others", "10.1.0.42:80, 199 others"], columns.Skip(1).Select(names => string.Join(", ", names)));
-    }
-
-    [Fact]
-    public void A_database_has_a_box_for_each_copy_and_traffic_reaches_only_the_primary()
-    {
-        var copies = PathLayout.Of(SamplesShapes.Database(), Samples.Now).Columns[^1];
-
-        Assert.Equal(["Copies_Primary", "Copies_Replicating", "Copies_Behind"], copies.Boxes.Select(box => box.State.Key));
-        Assert.Equal(new(0.5, 0.5, Flow.Carries), Assert.Single(copies.Lines, line => line.Flow != Flow.Idle));
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class LongListTests : Circuit
     [Fact]
     public void The_list_says_which_of_how_many_rows_are_drawn()
     {
-        var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
+        var page = Render<ServicesPage>(p => p.Add(s => s.Cluster, "large"));
         Assert.Equal("1001", page.Find("#services table").GetAttribute("aria-rowcount"));
         Assert.Equal(["2", "3"], page.FindAll("#services tbody tr[aria-rowindex]").Take(2).Select(r => r.GetAttribute("aria-rowindex")));
     }
@@ -49,7 +49,7 @@ public sealed class LongListTests : Circuit
     [Fact]
     public void Who_needs_a_look_comes_first()
     {
-        var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
+        var page = Render<ServicesPage>(p => p.Add(s => s.Cluster, "large"));
         Assert.Equal(["shop-666", "shop-042", "shop-000"], First(page, 3));
         Assert.Contains("9 of 10 up", page.FindAll("#services tbody tr[aria-rowindex]")[1].TextContent);
         page.Find("#services button[aria-pressed]").Click();
@@ -62,7 +62,7 @@ public sealed class LongListTests : Circuit
     [InlineData("nobody", 0)]
     public void A_service_is_found_among_all_by_its_name_or_a_real_server(string wanted, int found)
     {
-        var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
+        var page = Render<ServicesPage>(p => p.Add(s => s.Cluster, "large"));
         page.Find("#services input[type=search]").Input(wanted);
         Assert.Equal(found, page.FindAll("#services tbody tr[aria-rowindex]").Count);
     }
@@ -70,8 +70,8 @@ public sealed class LongListTests : Circuit
     [Fact]
     public void All_rows_are_sorted_not_only_those_in_view()
     {
-        var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
-        page.FindAll("thead button").Single(b => b.TextContent == "ActiveConn").Click();
+        var page = Render<ServicesPage>(p => p.Add(s => s.Cluster, "large"));
+        page.FindAll("thead button").Single(b => b.TextContent == "Active").Click();
         Assert.Equal("descending", page.FindAll("th[aria-sort]").Single().GetAttribute("aria-sort"));
         Assert.Equal("shop-066", First(page, 1).Single()); // port 1066: the first with 96 connections for each place
     }
@@ -80,9 +80,9 @@ public sealed class LongListTests : Circuit
     public void A_part_of_a_long_topology_is_found_by_name()
     {
         var page = Render<TopologyPage>(p => p.Add(t => t.Cluster, "large"));
-        page.Find(".outline input[type=search]").Input("shop-777");
-        page.FindAll(".outline .list button").Single(b => b.TextContent == "shop-777").Click();
-        Assert.Contains("shop-777", page.Find(".editor h3").TextContent);
+        page.Find("input[type=search]").Input("shop-777");
+        page.Find("[data-task=edit-excerpt]").Click();
+        Assert.Contains("name: shop-777", page.Find("dialog textarea").GetAttribute("value"));
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class LongListTests : Circuit
         Assert.Contains("shop-999/10.3.249.10:1999", page.FindAll("fieldset")[1].QuerySelector("label")!.TextContent);
     }
 
-    private static IEnumerable<string> First(IRenderedComponent<Map> page, int rows) =>
+    private static IEnumerable<string> First(IRenderedComponent<ServicesPage> page, int rows) =>
         page.FindAll("#services tbody tr[aria-rowindex] a").Take(rows).Select(a => a.TextContent);
 
     private IRenderedComponent<DynamicComponent> Open(Type page)

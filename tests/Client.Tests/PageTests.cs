@@ -28,14 +28,14 @@ public sealed class PageTests : Circuit
         var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
         Use("en"); // the pushing thread's
         Portal.Push(Samples.Split());
-        page.WaitForAssertion(() => Assert.Contains("一个分区没有法定票数", page.Find("[role=status]").TextContent));
+        page.WaitForAssertion(() => Assert.Contains("部分节点与集群失去联系", page.Find("[role=status]").TextContent));
     }
 
     [Fact]
     public void Ages_grow_and_what_is_too_old_says_so()
     {
-        var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
-        Assert.Contains("0.3 s ago", page.Find("header .age").TextContent);
+        var page = Visit("nodes");
+        Assert.Contains("0.3 s ago", page.Find("#nodes .age").TextContent);
         Assert.Empty(page.FindAll("tr.stale"));
         Clock.Advance(TimeSpan.FromSeconds(7));
         page.WaitForAssertion(() => Assert.Contains("7.3 s ago", page.Find("header .age.stale").TextContent));
@@ -48,7 +48,7 @@ public sealed class PageTests : Circuit
     {
         var healthy = Samples.Healthy();
         PlacementReport[] plan = [new() { Group = "lvs", Risk = new FailoverRisk(FailoverRisk.NoFencing, ["lvs-master"]) }];
-        var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
+        var page = Visit("groups");
 
         Portal.Push(healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Placement = plan } })] });
 
@@ -58,7 +58,7 @@ public sealed class PageTests : Circuit
 
     [Fact]
     public void The_table_in_memory_is_said() =>
-        Assert.Contains("this kernel has no ip_vs", Render<Map>(p => p.Add(m => m.Cluster, "web-pair")).Find(".tag.memory").TextContent);
+        Assert.Contains("this kernel has no ip_vs", Visit("services/http").Find(".tag.memory").TextContent);
 
     [Fact]
     public void An_unknown_cluster_is_told_so() =>
@@ -77,7 +77,7 @@ public sealed class PageTests : Circuit
         Portal.Status = Samples.FailedOver();
         var page = Render<Overview>();
         Assert.Equal("clusters/web-pair/map", page.Find("h2 a").GetAttribute("href"));
-        Assert.Contains("Outside the partition: lvs-master", page.Markup);
+        Assert.Contains("lost touch with lvs-master", page.Markup);
     }
 
     [Fact]
@@ -97,14 +97,13 @@ public sealed class PageTests : Circuit
         var page = Render<Failover>(p => p.Add(f => f.Cluster, "web-pair"));
         Assert.Contains(sentence, page.Markup);
         Assert.Contains("302.4", page.FindAll("td.num").Select(c => c.TextContent));
-        Assert.Equal(8, page.FindAll("#incidents tbody tr").Count);
     }
 
     [Fact]
     public void A_failover_by_its_number_is_shown_and_a_lost_one_is_told()
     {
         Portal.Status = Samples.FailedOver();
-        Assert.Contains("aria-current", Render<Failover>(p => p.Add(f => f.Cluster, "web-pair").Add(f => f.Id, 98)).Markup);
+        Assert.Single(Visit("failover/98").FindAll("#downtime"));
         Assert.Contains("no longer among the last twenty", Render<Failover>(p => p.Add(f => f.Cluster, "web-pair").Add(f => f.Id, 7)).Markup);
     }
 

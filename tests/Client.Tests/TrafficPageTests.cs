@@ -12,7 +12,9 @@ public sealed class TrafficPageTests : Circuit
     public void The_charts_follow_the_chosen_range()
     {
         var page = Service();
-        Assert.Equal(5, page.FindAll("[aria-labelledby=traffic] figure").Count);
+        Assert.StartsWith("New connections", page.Find("figcaption").TextContent, StringComparison.Ordinal);
+        page.FindAll(".tabs button").Single(tab => tab.TextContent == "Bytes").Click();
+        Assert.StartsWith("Bytes per second", page.Find("figcaption").TextContent, StringComparison.Ordinal);
         Assert.Contains("Failover to lvs-backup", page.Markup, StringComparison.Ordinal);
         page.FindAll("[aria-labelledby=traffic] button")[^1].Click();
         page.WaitForAssertion(() => Assert.Contains("mean of 168 minutes", page.Markup, StringComparison.Ordinal));
@@ -22,12 +24,13 @@ public sealed class TrafficPageTests : Circuit
     public void An_operator_lists_connections_on_request_and_is_told_of_a_cut()
     {
         var page = Service();
-        Assert.Empty(page.FindAll("[aria-labelledby=connections] table"));
-        page.Find("[aria-labelledby=connections] input").Change("198.51.100.7");
-        page.Find("[aria-labelledby=connections] select").Change("192.168.2.253:80");
-        page.Find("[aria-labelledby=connections] form").Submit();
+        page.FindAll(".tabs button").Single(tab => tab.TextContent == "Connections").Click();
+        Assert.Empty(page.FindAll("#connections table"));
+        page.Find("#connections input").Change("198.51.100.7");
+        page.Find("#connections select").Change("192.168.2.253:80");
+        page.Find("#connections form").Submit();
         Assert.Equal(["198.51.100.7:40000", "TCP 192.168.2.254:80", "192.168.2.253:80", "ESTABLISHED", "899"],
-            page.WaitForElements("[aria-labelledby=connections] td").Select(cell => cell.TextContent));
+            page.WaitForElements("#connections td").Select(cell => cell.TextContent));
         Assert.Contains("The list was cut at 100.", page.Markup, StringComparison.Ordinal);
     }
 
@@ -35,7 +38,7 @@ public sealed class TrafficPageTests : Circuit
     public void A_viewer_is_not_offered_the_connections()
     {
         Portal.User = new("li", Roles.Viewer);
-        Assert.Empty(Service().FindAll("[aria-labelledby=connections]"));
+        Assert.Equal(["Real servers", "As ipvsadm shows it"], Service().FindAll("#servers .tabs button").Select(tab => tab.TextContent));
     }
 
     [Fact]
@@ -48,7 +51,7 @@ public sealed class TrafficPageTests : Circuit
         };
         var strips = Service().FindAll("svg.strip");
         var known = Assert.Single(strips, strip => strip.QuerySelector(".up") is not null);
-        Assert.Equal("3", known.QuerySelector(".up")!.GetAttribute("width"));
+        Assert.Equal("8", known.QuerySelector(".up")!.GetAttribute("width"));
         Assert.Contains("in the 3 minutes with data", known.GetAttribute("aria-label"), StringComparison.Ordinal);
         Assert.Contains(strips, strip => strip.GetAttribute("aria-label") == "No data for the last 24 hours.");
     }
@@ -60,20 +63,20 @@ public sealed class TrafficPageTests : Circuit
     [Theory]
     [InlineData("en", "Would not survive the loss of: heartbeat path lan", "Add a second path")]
     [InlineData("zh-Hans", "无法承受以下故障：心跳路径 lan", "添加第二条路径")]
-    public void A_risk_is_on_the_overview_and_with_its_remedy_on_the_map(string culture, string headline, string remedy)
+    public void A_risk_is_on_the_overview_and_with_its_remedy_on_What_if(string culture, string headline, string remedy)
     {
         Use(culture);
         Portal.Status = Portal.Status with { Readiness = TrafficSamples.AtRisk };
         Assert.Equal(headline, Render<Overview>().Find(".readiness .state.warn").TextContent);
-        var map = Render<Map>(p => p.Add(m => m.Cluster, Portal.Status.Cluster.Name));
-        Assert.Contains(remedy, map.Find("[aria-labelledby=readiness] .remedy").TextContent, StringComparison.Ordinal);
+        var whatIf = Visit("what-if");
+        Assert.Contains(remedy, whatIf.Find("[aria-labelledby=readiness] .remedy").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
     public void An_outdated_result_is_not_green()
     {
         Portal.Status = Portal.Status with { Readiness = new(FailoverReadiness.Survives, 5, 5, []) { Outdated = true } };
-        var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
+        var page = Visit("what-if");
         Assert.Contains("unknown", page.Find(".readiness .state").ClassList, StringComparer.Ordinal);
     }
 

@@ -37,7 +37,7 @@ public sealed class TruePageTests : Circuit
         Portal.Status = Edits.RunningOn(owner)
             .With("lvs-master", r => r with { Groups = [new() { Group = "lvs", State = GroupState.Failed, FailCount = 1 }] });
         var page = Visit("groups");
-        Assert.Equal(state, page.Find(".group .state").TextContent);
+        Assert.Equal(state, page.Find(".group .pill").TextContent);
         Assert.Contains(place, page.Find(".group .owner").TextContent, StringComparison.Ordinal);
     }
 
@@ -67,7 +67,7 @@ public sealed class TruePageTests : Circuit
         {
             Failovers = [story],
         };
-        var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair")).Markup;
+        var page = Visit().Markup + Visit("services/http").Markup;
         Assert.Contains("No node has taken over 192.168.2.254", page, StringComparison.Ordinal);
         Assert.Contains("no director runs this service", page, StringComparison.Ordinal);
         Assert.DoesNotContain("no recent report from a director", page, StringComparison.Ordinal);

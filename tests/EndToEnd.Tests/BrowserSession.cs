@@ -54,7 +54,7 @@ public sealed class BrowserSession : IAsyncDisposable
     public async Task OpenAsync(string path)
     {
         await Page.GotoAsync(new Uri(_portal, path).ToString());
-        await Page.WaitForSelectorAsync("main[data-interactive]");
+        await Page.WaitForSelectorAsync("main[data-interactive], form[action='account/sign-in']");
     }
 
     public Task PictureAsync(string name, bool fullPage = true) => Page.ScreenshotAsync(new() { Path = Path.Combine(_pictures, name + ".png"), FullPage = fullPage });

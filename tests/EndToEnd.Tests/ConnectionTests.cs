@@ -72,7 +72,7 @@ public sealed class ConnectionTests : IAsyncLifetime
         await Page.Clock.InstallAsync();
         await Page.RouteWebSocketAsync(_ => true, Relay);
         await _session.OpenAsync(Cluster);
-        await ExpectNoWarningAsync("live ·");
+        await ExpectNoWarningAsync("Live");
 
         await LoseAndRegainAsync(() => _socket!.CloseAsync());
         await LoseAndRegainAsync(() => Page.Clock.FastForwardAsync(20_000));
@@ -105,7 +105,7 @@ public sealed class ConnectionTests : IAsyncLifetime
         await Expect(Page.Locator(SnapshotBanner)).ToBeHiddenAsync();
         await _session.PictureAsync("connection-lost", fullPage: false);
         _isCut = false;
-        await ExpectNoWarningAsync("live ·");
+        await ExpectNoWarningAsync("Live");
     }
 
     private void Relay(IWebSocketRoute socket)

@@ -23,6 +23,9 @@ public sealed partial class Demonstration : IAsyncLifetime, IDisposable
     /// <value>Short: Unix socket paths hold 107 bytes. Readable by PostgreSQL's own user.</value>
     public string Folder { get; } = Directory.CreateTempSubdirectory("cpe").FullName;
 
+    /// <value>The portal has no cluster, and the machines no running agents. See build/empty-demo.</value>
+    public bool IsEmpty { get; init; }
+
     public Lab Lab { get; private set; } = null!;
 
     public Uri Address { get; private set; } = null!;
@@ -39,7 +42,14 @@ public sealed partial class Demonstration : IAsyncLifetime, IDisposable
         var script = Path.Combine(Repository, "portal");
         Lab = new Lab(script, Folder);
         var complete = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var start = new ProcessStartInfo("setsid", [script, "up"]) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
+        string[] command = IsEmpty ? [Path.Combine(Repository, "build", "empty-demo")] : [script, "up"];
+        var start = new ProcessStartInfo("setsid", command)
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         start.Environment["PORTAL_PORT"] = $"{Address.Port}";
         start.Environment["CLUSTERPORTAL_AGENT"] = ""; // the agent that a new user's "up" runs
         _up = new Process { StartInfo = start, EnableRaisingEvents = true };
@@ -98,6 +108,12 @@ public sealed partial class Demonstration : IAsyncLifetime, IDisposable
                 && seen.Contains($"192.168.2.254 dev eth0 lladdr {mac}", StringComparison.Ordinal),
             $"a client is served through {director}");
     }
+
+    /// <summary>Waits until all of 60 requests to a port of the VIP are answered, by exactly these servers.</summary>
+    public Task AnswersComeFromAsync(string servers, int port = 80) => UntilAsync(
+        () => Lab.DemoAsync(CancellationToken.None, "run", "client", "sh", "-c",
+            $"(curl -s -m 1 --fail-early 'http://192.168.2.254:{port}/?[1-60]' || echo nobody) | sed 's/.* //' | sort -u | xargs"),
+        seen => seen.Trim() == servers, $"the answers on port {port} come from {servers}");
 
     public async Task DisposeAsync()
     {

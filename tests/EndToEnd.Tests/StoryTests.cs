@@ -57,13 +57,14 @@ public sealed class StoryTests(Demonstration demonstration)
         var page = session.Page;
         await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("192.168.2.254 is on lvs-master. Quorum 4 of 4 votes", new() { Timeout = 90_000 });
         await Assertions.Expect(page.Locator("#seconds")).ToBeInViewportAsync(new() { Ratio = 1 });
-        await page.Locator(".path").GetByLabel("Actions for 192.168.2.254").ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Move VIPs…" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Move to lvs-backup…" }).ClickAsync();
         await page.Locator("dialog[open]").GetByRole(AriaRole.Button, new() { Name = "Cancel" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Heartbeats", Exact = true }).ClickAsync();
         await Assertions.Expect(page.Locator("svg.map")).ToContainTextAsync("coordinator lvs-master");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Table", Exact = true }).ClickAsync();
         foreach (var node in new[] { "lvs-master", "lvs-backup", "web1", "web2" })
-            await Assertions.Expect(page.GetByRole(AriaRole.Rowheader, new() { Name = node, Exact = true }).First).ToBeVisibleAsync();
+            await Assertions.Expect(page.GetByRole(AriaRole.Rowheader, new() { Name = node }).First).ToBeVisibleAsync();
         await session.PictureAsync("map");
         await demonstration.ServedByAsync(Lab.Master);
     }
@@ -71,21 +72,16 @@ public sealed class StoryTests(Demonstration demonstration)
     private async Task RequestsAreBalancedAsync(BrowserSession session)
     {
         await Assertions.Expect(session.Page.Locator(".verdict.good")).ToBeVisibleAsync();
-        await AnswersComeFromAsync("lvs-backup lvs-master web1 web2");
+        await demonstration.AnswersComeFromAsync("lvs-backup lvs-master web1 web2");
+        await demonstration.AnswersComeFromAsync("web1 web2", port: 8080);
         await Demonstration.UntilAsync(() => demonstration.Api.GetFromJsonAsync<JsonNode>("clusters/lvs-dr-pair/readiness"),
             readiness => (string?)readiness!["word"] == "survives", "the demo has no single point of failure");
         await demonstration.Lab.DemoAsync(CancellationToken.None, "stop-web", "web1");
         await Assertions.Expect(session.Page.Locator("section:has(#problems)"))
             .ToContainTextAsync("192.168.2.252", new() { Timeout = 60_000 });
-        await AnswersComeFromAsync("lvs-backup lvs-master web2");
+        await demonstration.AnswersComeFromAsync("lvs-backup lvs-master web2");
         await demonstration.Lab.DemoAsync(CancellationToken.None, "start-web", "web1"); // its next check brings it back
     }
-
-    /// <summary>All of 60 requests are answered, by exactly these servers.</summary>
-    private Task<string> AnswersComeFromAsync(string servers) => Demonstration.UntilAsync(
-        () => demonstration.Lab.DemoAsync(CancellationToken.None, "run", "client", "sh", "-c",
-            "for i in $(seq 60); do curl -s -m 1 192.168.2.254 || echo nobody; done | sed 's/.* //' | sort -u | xargs"),
-        seen => seen.Trim() == servers, $"the answers come from {servers}");
 
     private async Task ImportAsync(BrowserSession session)
     {
@@ -135,6 +131,7 @@ public sealed class StoryTests(Demonstration demonstration)
         var phases = page.GetByRole(AriaRole.Table, new() { Name = "Phases of the failover" });
         foreach (var phase in new[] { "detect", "take over", "announce", "first reply" })
             await Assertions.Expect(phases.GetByRole(AriaRole.Rowheader, new() { Name = phase })).ToBeVisibleAsync();
+        await page.Locator("nav [data-key=m]").ClickAsync();
         await Assertions.Expect(page.Locator(".last"))
             .ToContainTextAsync(new Regex(@"Downtime: [\d.]+ m?s", RegexOptions.None, TimeSpan.FromSeconds(1)));
         await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("Failed over to lvs-backup");
@@ -157,12 +154,13 @@ public sealed class StoryTests(Demonstration demonstration)
     {
         string[] pages =
         [
-            "groups", "nodes/lvs-master", "services/http", "connectivity", "drift", "failover", "events", "operations", "what-if", "topology", "settings", "revisions/1",
+            "groups", "nodes/lvs-master", "services/http", "connectivity", "drift", "incidents", "failover", "events",
+            "operations", "what-if", "topology", "settings", "revisions/1",
         ];
         foreach (var path in pages)
         {
             await session.OpenAsync($"{Cluster}/{path}");
-            await Assertions.Expect(session.Page.Locator(".verdict")).ToBeVisibleAsync();
+            await Assertions.Expect(session.Page.Locator("[data-connection=live]")).ToBeVisibleAsync();
             await session.PictureAsync(path.Replace('/', '-'));
         }
     }

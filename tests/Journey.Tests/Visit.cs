@@ -71,6 +71,7 @@ internal sealed class Visit
     {
         var tab = await Page.Context.NewPageAsync();
         await tab.GotoAsync(swagger.ToString());
+        await tab.Locator(".opblock-tag[data-tag='Clusters']").ClickAsync();
         var call = tab.Locator(".opblock-get:has([data-path='/api/v1/clusters'])");
         await call.Locator(".opblock-summary-control").ClickAsync();
         await call.GetByRole(AriaRole.Button, new() { Name = "Try it out" }).ClickAsync();

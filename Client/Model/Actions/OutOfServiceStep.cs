@@ -9,6 +9,13 @@ namespace ClusterPortal.Client.Model.Actions;
 /// <param name="Key">Names its title; with <c>_Text</c>, the sentence below it.</param>
 internal sealed record OutOfServiceStep(string Key, IReadOnlyDictionary<string, string> Data)
 {
+    public string Icon => Key switch
+    {
+        "Leave_Drain" or "Leave_NoDrain" => "droplets",
+        "Leave_Move" or "Leave_NoMove" => "arrow-left-right",
+        _ => "bell-off",
+    };
+
     /// <summary>The drain comes before the move, as in the action.</summary>
     public static IReadOnlyList<OutOfServiceStep> All(ClusterStatus status, string node, DateTimeOffset now) =>
         [Drain(status, node, now), Move(status, node, now), Of("Leave_Silence", ("minutes", Number(ActionDefaults.SilenceMinutes)))];

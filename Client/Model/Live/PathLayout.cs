@@ -1,72 +1,116 @@
+using System.Collections.Concurrent;
+using ClusterPortal.Client.Model.Services;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model.Live;
 
-/// <summary>
-/// Places the boxes in the order of the topology. A long column shows what needs attention, and counts the rest in one box.
-/// </summary>
-public static class PathLayout
+/// <summary>Places the boxes in the order of the topology. In a column that is too long, the faulty come first.</summary>
+public sealed class PathLayout
 {
-    public const int MostRows = 5;
+    /// <summary>Pixels between two boxes, as in the style sheet.</summary>
+    private const int Gap = 10;
 
-    private const string RestKey = "";
-    private static readonly PerSnapshot<PathModel> Placed = new(Place);
+    /// <summary>With this height the Status page still fits a window of 900 pixels.</summary>
+    private const int MostHeight = 376;
 
-    public static PathModel Of(ClusterStatus status, DateTimeOffset now) => Placed.Of(status, now);
+    private const int MoreLinkHeight = 24;
+    private const int ThinnestLine = 2;
+    private const int WidestLine = 14;
+    private const int UnmeasuredLine = 5;
 
-    private static PathModel Place(ClusterStatus status, DateTimeOffset now)
+    private static readonly PerSnapshot<PathLayout> Placed = new((status, now) => new(status, now));
+
+    private readonly ConcurrentDictionary<string, PathModel> _byService = new(StringComparer.Ordinal);
+    private readonly List<PathColumn> _columns = [];
+    private readonly ServiceBoxes _services;
+    private readonly double _totalRate;
+
+    private PathLayout(ClusterStatus status, DateTimeOffset now)
     {
-        var (view, boxes, ends) = (ClusterView.Of(status, now), new PathBoxes(status, now), new PathEnds(status, now));
-        var (servers, resources) = (ends.Servers(), ends.Resources());
-        var nodes = view.Quorum is not { } quorum ? new Phrase("Nav_Nodes")
-            : new(view.HasQuorum ? "Path_Quorum" : "Path_NoQuorum", ("votes", quorum.Votes), ("total", quorum.VotesTotal));
-        List<(Phrase Heading, List<PathBox> Boxes, string Table)> all =
-        [
-            (new("Path_Clients"), boxes.Clients(), "map#clients"),
-            (new(view.Groups.Any(group => group.Addresses.Any()) ? "Path_Vips" : "Nav_Groups"), boxes.Groups(), "map#groups"),
-            (nodes, boxes.Nodes(), "map#nodes"),
-            (new(resources.Count == 0 ? "Path_Servers" : servers.Count == 0 ? "Group_Resources" : "Path_Both"), [.. servers, .. resources],
-                servers.Count > 0 ? "map#services" : "groups"),
-        ];
-        var (rows, columns) = (Math.Clamp(all.Max(column => column.Boxes.Count), 2, MostRows), new List<PathColumn>());
-        foreach (var (heading, whole, table) in all.Where(column => column.Boxes.Count > 0))
+        _services = new ServiceBoxes(status, now);
+        var services = _services.Services();
+        var resources = new ResourceBoxes(status, now).All();
+        var nodeBoxes = new NodeBoxes(status, now, services);
+        _totalRate = services.Sum(service => service.Rate);
+
+        var nodes = Fit(new("nodes", nodeBoxes.Heading(), nodeBoxes.Nodes(), "nodes"));
+        var besideNodes = (HeightOf(nodes.Boxes) - Gap - (int)BoxSize.TwoLines) / 2;
+        Add(new("clients", new("Path_Clients"), nodeBoxes.Clients(), "services") { Top = Math.Max(0, besideNodes) });
+        Add(nodes);
+        var heading = services.Count > 0 ? "Nav_Services" : "Path_Resources";
+        Add(Fit(new("services", new(heading), [.. services, .. resources], "services")));
+    }
+
+    /// <summary>All pages that show the same snapshot and service share the result.</summary>
+    /// <param name="service">Whose servers to show. If it has no box, the service that fares worst is chosen.</param>
+    public static PathModel Of(ClusterStatus status, DateTimeOffset now, string service = "")
+    {
+        var layout = Placed.Of(status, now);
+        return layout._byService.GetOrAdd(service, layout.WithServersOf);
+    }
+
+    private static int HeightOf(IEnumerable<PathBox> boxes) => boxes.Sum(box => (int)box.Size + Gap);
+
+    private static PathColumn Fit(PathColumn column)
+    {
+        // The servers leave room for the button that adds one.
+        var room = column.Kind == "servers" ? MostHeight - MoreLinkHeight : MostHeight;
+        if (HeightOf(column.Boxes) <= room)
+            return column;
+        var ordered = column.Boxes.OrderBy(box => (ClusterJudge.Rank(box.Grade), !box.NeedsAttention, !box.IsActive)).ToList();
+        var count = (room - MoreLinkHeight) / (ordered.Max(box => (int)box.Size) + Gap);
+        return column with { Boxes = ordered[..count], Omitted = ordered[count..] };
+    }
+
+    /// <summary>The lines of the omitted boxes end at the link that stands for them.</summary>
+    private static Dictionary<string, int> Middles(PathColumn column)
+    {
+        var middles = new Dictionary<string, int>(StringComparer.Ordinal);
+        var top = column.Top;
+        foreach (var box in column.Boxes)
         {
-            var shown = whole.Count <= MostRows ? whole : Summarise(whole, table);
-            columns.Add(new(heading, shown, columns is [.., var left] ? Lines(left.Boxes, shown, rows) : []));
+            middles[box.Key] = top + ((int)box.Size / 2);
+            top += (int)box.Size + Gap;
         }
 
-        return new(rows, columns);
+        foreach (var box in column.Omitted)
+            middles[box.Key] = top + (MoreLinkHeight / 2);
+        return middles;
     }
 
-    private static List<PathBox> Summarise(List<PathBox> all, string table)
+    private PathModel WithServersOf(string wanted)
     {
-        var showsActive = all.Count(box => box.IsActive) < MostRows;
-        var single = all.Where(box => box.NeedsAttention || (showsActive && box.IsActive))
-            .OrderBy(box => (ClusterJudge.Rank(box.Grade), !box.NeedsAttention)).Take(MostRows - 1).Select(box => box.Key)
-            .ToHashSet(StringComparer.Ordinal);
-        var rest = all.FindAll(box => !single.Contains(box.Key));
-        var unwell = rest.FindAll(box => box.NeedsAttention);
-        var summary = new PathBox(RestKey, new(single.Count == 0 ? "Path_All" : "Path_Others", ("n", Text.Ages.Count(rest.Count))),
-            unwell.MinBy(box => ClusterJudge.Rank(box.Grade))?.Grade ?? (rest.Exists(box => box.Grade == "good") ? "good" : "waiting"),
-            unwell.Count == 0 ? new("Path_NoFault") : new("Path_Unwell", ("n", Text.Ages.Count(unwell.Count))))
-        {
-            Section = table,
-            Sources = [.. rest.SelectMany(box => box.Sources).Distinct()],
-        };
-        return [.. all.Where(box => single.Contains(box.Key)), summary];
+        var shown = _columns.SelectMany(column => column.Boxes).Select(box => box.Subject).OfType<ServiceSum>().ToList();
+        if (shown.Count == 0)
+            return new(_columns, Service: "");
+        var chosen = shown.MinBy(service => (service.Row.Name != wanted, ClusterJudge.Rank(service.Grade)))!;
+        var name = chosen.Row.Name;
+        var heading = new Phrase("Path_ServersOf", ("service", name));
+        var servers = Fit(new("servers", heading, _services.Servers(chosen), "services/" + Uri.EscapeDataString(name)));
+        return new([.. _columns, Connect(servers)], name);
     }
 
-    private static List<PathLine> Lines(IReadOnlyList<PathBox> left, List<PathBox> right, int rows)
+    private void Add(PathColumn column)
     {
-        var places = left.Index().ToLookup(one => one.Item.Key, one => Middle(one.Index, left.Count), StringComparer.Ordinal);
-        var lines = from box in right.Index()
-                    from source in box.Item.Sources
-                    from start in places[places.Contains(source.Key) ? source.Key : RestKey]
-                    orderby source.Flow descending
-                    select new PathLine(start, Middle(box.Index, right.Count), source.Flow);
-        return [.. lines.DistinctBy(line => (line.From, line.To)).Reverse()];
-
-        double Middle(int index, int count) => index + ((rows - count + 1) / 2.0);
+        if (column.Boxes.Count > 0)
+            _columns.Add(Connect(column));
     }
+
+    private PathColumn Connect(PathColumn column)
+    {
+        if (_columns.Count == 0)
+            return column;
+        var starts = Middles(_columns[^1]);
+        var ends = Middles(column);
+        var lines =
+            from box in column.Boxes.Concat(column.Omitted)
+            from source in box.Sources
+            where starts.ContainsKey(source.Key)
+            group (source.Flow, Rate: box.Rate / box.Sources.Count) by (From: starts[source.Key], To: ends[box.Key]) into bundle
+            select new PathLine(bundle.Key.From, bundle.Key.To, bundle.Max(one => one.Flow), WidthOf(bundle.Sum(one => one.Rate)));
+        return column with { Lines = [.. lines.OrderBy(line => line.Flow)] };
+    }
+
+    private int WidthOf(double rate) => _totalRate > 0 ? Math.Max(ThinnestLine, (int)(WidestLine * rate / _totalRate)) : UnmeasuredLine;
 }

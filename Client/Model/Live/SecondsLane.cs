@@ -34,7 +34,7 @@ public sealed record SecondsLane(
     private static List<SecondsLane> Draw(ClusterStatus status, DateTimeOffset now)
     {
         var left = DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds() + 1 - Count);
-        var groups = ClusterView.Of(status).Groups.Where(PathBoxes.IsEntry).ToList();
+        var groups = ClusterView.Of(status).Groups.Where(NodeBoxes.IsEntry).ToList();
         var tested = groups.FindAll(group => group.IsWanted && group.Addresses.Any());
         var all = (groups.Count > MostLanes && tested.Count > 0 ? tested : groups).Select(group => Draw(status, group, left)).ToList();
         if (all.Count <= MostLanes)

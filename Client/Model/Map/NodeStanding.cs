@@ -22,6 +22,9 @@ public static class NodeStanding
         return ("unknown", node.Report is null ? "never" : "stale");
     }
 
+    public static IReadOnlyList<string> GradesOf(ClusterStatus status, DateTimeOffset now) =>
+        [.. status.Nodes.Select(node => Of(status, node, now).Grade)];
+
     private static (string Grade, string Word) OwnWord(NodeReport report, bool isOutOfService)
     {
         var membership = report.Membership;

@@ -30,6 +30,18 @@ public sealed record ServiceRow(
 
     /// <value>How old <see cref="At"/> may be before it is greyed.</value>
     public TimeSpan Bound => Fresh ? Freshness.CountersBound : Freshness.ReportBound;
+
+    public string Icon => Declared?.Port == 443 ? "lock" : "split";
+
+    /// <value>The forwarding methods of its servers: DR, NAT or TUN.</value>
+    public IEnumerable<string> Methods => (Declared?.RealServers ?? []).Select(server => server.Forwarding).Distinct()
+        .Select(method => method switch { ForwardingMethod.Masq => "NAT", ForwardingMethod.Ipip => "TUN", _ => "DR" });
+
+    /// <value>For example <c>192.0.2.53:53 UDP, NAT</c>.</value>
+    public string Summary => string.Join(", ", Methods.Prepend(Protocol == "TCP" ? Local : $"{Local} {Protocol}"));
+
+    /// <summary>A server that the service no longer has goes by its address.</summary>
+    public string TitleOf(string remote) => Servers.FirstOrDefault(server => server.Remote == remote)?.Title ?? remote;
 }
 
 /// <summary>A real server of a service.</summary>
@@ -54,4 +66,11 @@ public sealed record ServerRow(
 
     /// <value>Its own name, or else that of the node with its address.</value>
     public string? Name { get; init; }
+
+    public string Title => Name ?? Remote;
+
+    public bool IsDeclared => State is not ("foreign" or "fallback");
+
+    /// <value>New connections a second.</value>
+    public ulong Rate => Report?.Statistics?.ConnectionsPerSecond ?? 0;
 }

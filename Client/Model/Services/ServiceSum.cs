@@ -1,25 +1,45 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model.Services;
 
 /// <summary>A virtual service in one line: how many of its real servers take new connections, and what they carry together.</summary>
 /// <param name="Grade">good, warn, bad or unknown.</param>
-/// <param name="Worst">Word: how the server stands that needs a look most; null when all are up.</param>
 /// <param name="Carries">Null: nobody vouches for its counters.</param>
-public sealed record ServiceSum(ServiceRow Row, string Grade, string? Worst, int Up, ServiceLoad? Carries)
+/// <param name="Outcome">What its clients get; null if it is not meant to run.</param>
+public sealed record ServiceSum(ServiceRow Row, string Grade, int Up, ServiceLoad? Carries, ClientOutcome? Outcome)
 {
-    public static ServiceSum Of(ServiceRow row)
+    /// <value>New connections a second.</value>
+    public ulong Rate => Carries?.Cps ?? 0;
+
+    public IReadOnlyList<string> ServerGrades => field ??= [.. Row.Servers.Select(server => server.Grade)];
+
+    public static ServiceSum Of(ServiceRow row, ClientOutcome? outcome)
     {
-        ArgumentNullException.ThrowIfNull(row);
-        var up = row.Servers.Count(s => s.Why is null);
-        var worst = row.Servers.Where(s => s.Grade != "good").MinBy(s => ClusterJudge.Rank(s.Grade));
-        var grade = !row.Fresh ? "unknown" : up == 0 ? "bad" : worst is null ? "good" : "warn";
-        return new(row, grade, worst?.State, up, row is { Fresh: true, Report: not null } ? ServiceLoad.Of(row.Servers) : null);
+        var up = row.Servers.Count(server => server is { Why: null, State: not "fallback" });
+        var load = row is { Fresh: true, Report: not null } ? ServiceLoad.Of(row.Servers) : null;
+        return new(row, GradeOf(row, up, outcome), up, load, outcome);
     }
 
-    /// <summary>By name, by address, or by a real server's address.</summary>
-    public bool Matches(string wanted) =>
-        Row.Name.Contains(wanted, StringComparison.OrdinalIgnoreCase) || Row.Local.Contains(wanted, StringComparison.OrdinalIgnoreCase) || Row.Servers.Any(s => s.Remote.Contains(wanted, StringComparison.OrdinalIgnoreCase));
+    /// <summary>A server's part of the new connections, from 0 to 1.</summary>
+    public double ShareOf(ServerRow server) => Rate == 0 ? 0 : (double)server.Rate / Rate;
+
+    /// <summary>By its own name or address, or by those of a real server.</summary>
+    public bool Matches(string wanted)
+    {
+        return Has(Row.Name) || Has(Row.Local) || Row.Servers.Any(server => Has(server.Remote) || Has(server.Title));
+
+        bool Has(string text) => text.Contains(wanted, StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static string GradeOf(ServiceRow row, int up, ClientOutcome? outcome)
+    {
+        if (!row.Fresh)
+            return "unknown";
+        if (up == 0 || outcome?.State == ServedState.NotServed)
+            return "bad";
+        return row.Servers.All(server => server.Grade == "good") ? "good" : "warn";
+    }
 }
 
 /// <summary>Counters of all real servers of a service, named as by ipvsadm.</summary>
@@ -28,7 +48,7 @@ public sealed record ServiceLoad(long ActiveConn, long InActConn, ulong Cps, ulo
     public static ServiceLoad Of(IEnumerable<ServerRow> servers)
     {
         var (active, inactive, cps, inBps) = (0L, 0L, 0UL, 0UL);
-        foreach (var line in servers.Select(s => s.Report).OfType<Shared.Contracts.DestinationReport>())
+        foreach (var line in servers.Select(s => s.Report).OfType<DestinationReport>())
         {
             active += line.ActiveConnections;
             inactive += line.InactiveConnections;

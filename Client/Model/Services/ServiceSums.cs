@@ -17,7 +17,7 @@ public enum ServiceOrder
 /// <summary>All services of a cluster, a line each, sorted and filtered as a whole however few are drawn.</summary>
 public static class ServiceSums
 {
-    private static readonly PerSnapshot<IReadOnlyList<ServiceSum>> Told = new(static (status, now) => [.. ServiceRows.Of(status, now).Select(ServiceSum.Of)]);
+    private static readonly PerSnapshot<IReadOnlyList<ServiceSum>> Told = new(Sum);
 
     public static IReadOnlyList<ServiceSum> Of(ClusterStatus status, DateTimeOffset now) => Told.Of(status, now);
 
@@ -32,5 +32,11 @@ public static class ServiceSums
             ServiceOrder.InBps => found.OrderByDescending(s => s.Carries?.InBps),
             _ => found.OrderBy(s => ClusterJudge.Rank(s.Grade)),
         }];
+    }
+
+    private static List<ServiceSum> Sum(ClusterStatus status, DateTimeOffset now)
+    {
+        var outcomes = ClusterView.Of(status, now).Clients.ToLookup(outcome => outcome.Seen.Service, StringComparer.Ordinal);
+        return [.. ServiceRows.Of(status, now).Select(row => ServiceSum.Of(row, outcomes[row.Name].FirstOrDefault()))];
     }
 }

@@ -8,28 +8,34 @@ namespace ClusterPortal.Client.Model.Services;
 public static class TrafficCharts
 {
     /// <param name="oneServer">The history was asked for one real server, so the service's total is left out.</param>
-    public static IReadOnlyList<(string Title, IReadOnlyList<ChartLine> Lines)> Of(
-        TrafficHistory history, bool oneServer, IStringLocalizer words)
+    public static IReadOnlyList<ChartLine> Of(
+        TrafficHistory history, TrafficMeasure measure, ServiceRow service, bool oneServer, IStringLocalizer words)
     {
-        ArgumentNullException.ThrowIfNull(history);
         var main = oneServer ? history.Servers[0] : history.Total;
-        var (inward, outward) = (words.Say("Traffic_In"), words.Say("Traffic_Out"));
-        List<(string, IReadOnlyList<ChartLine>)> charts =
-        [
-            (words.Say("Traffic_Connections"), WithTotal(s => s.ConnectionsPerSecond)),
-            (words.Say("Traffic_Active"), WithTotal(s => s.ActiveConnections)),
-            (words.Say("Traffic_Packets"), [new(inward, 0, main.InPacketsPerSecond), new(outward, 1, main.OutPacketsPerSecond)]),
-            (words.Say("Traffic_Bytes"), [new(inward, 0, main.InBytesPerSecond), new(outward, 1, main.OutBytesPerSecond)]),
-        ];
-        if (history.Servers.Any(s => s.CheckMs.Any(ms => ms is not null)))
-            charts.Add((words.Say("Traffic_Latency"), Servers(s => s.CheckMs)));
-        return charts;
+        var remotes = service.Servers.Select(server => server.Remote)
+            .Union(history.Servers.Select(server => server.RealServer!), StringComparer.Ordinal).ToList();
+        return measure switch
+        {
+            TrafficMeasure.Connections => WithTotal(series => series.ConnectionsPerSecond),
+            TrafficMeasure.Active => WithTotal(series => series.ActiveConnections),
+            TrafficMeasure.Packets => InAndOut(main.InPacketsPerSecond, main.OutPacketsPerSecond),
+            TrafficMeasure.Bytes => InAndOut(main.InBytesPerSecond, main.OutBytesPerSecond),
+            _ => Servers(series => series.CheckMs),
+        };
+
+        List<ChartLine> InAndOut(IReadOnlyList<double?> inward, IReadOnlyList<double?> outward) =>
+            [new(words.Say("Traffic_In"), 0, inward), new(words.Say("Traffic_Out"), 1, outward)];
 
         List<ChartLine> Servers(Func<TrafficSeries, IReadOnlyList<double?>> of) =>
-            [.. history.Servers.Select((server, i) => new ChartLine(server.RealServer!, i, of(server)))];
+        [
+            .. from server in history.Servers
+               let place = remotes.IndexOf(server.RealServer!)
+               orderby place
+               select new ChartLine(service.TitleOf(server.RealServer!), place % ChartLine.Colours, of(server)),
+        ];
 
         List<ChartLine> WithTotal(Func<TrafficSeries, IReadOnlyList<double?>> of) =>
-            oneServer ? Servers(of) : [new(words.Say("Traffic_Total"), -1, of(history.Total)), .. Servers(of)];
+            oneServer ? Servers(of) : [.. Servers(of), new(words.Say("Traffic_Total"), ChartLine.Total, of(history.Total))];
     }
 
     /// <summary>The steps in which no line has a value, each run as its first step and the one after its last.</summary>
@@ -47,6 +53,4 @@ public static class TrafficCharts
 
         return gaps;
     }
-
-    public static string Symbol(string kind) => kind switch { TrafficMark.Failover => "▼", TrafficMark.Revision => "◆", _ => "▽" };
 }

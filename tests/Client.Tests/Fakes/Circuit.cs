@@ -1,7 +1,9 @@
 using System.Globalization;
 using Bunit;
 using ClusterPortal.Client.Model;
+using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Forms;
+using Microsoft.AspNetCore.Components.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -21,7 +23,7 @@ public abstract class Circuit : BunitContext
         Services.AddDashboard();
         Services.AddSingleton<IPortal>(Portal);
         Services.AddScoped<AntiforgeryStateProvider, NoForgery>();
-        SetRendererInfo(new Microsoft.AspNetCore.Components.RendererInfo("Server", isInteractive: true));
+        SetRendererInfo(new RendererInfo("Server", isInteractive: true));
     }
 
     public FakePortal Portal { get; } = new();
@@ -30,11 +32,17 @@ public abstract class Circuit : BunitContext
 
     protected static void Use(string culture) => CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = CultureInfo.GetCultureInfo(culture);
 
-    /// <summary>The cluster's page, by the address of one of its parts.</summary>
-    protected IRenderedComponent<Pages.Map> Visit(string section = "map")
+    /// <summary>The page that the router finds for an address below the cluster's.</summary>
+    protected IRenderedComponent<IComponent> Visit(string section = "map")
     {
-        Services.GetRequiredService<Microsoft.AspNetCore.Components.NavigationManager>().NavigateTo("clusters/web-pair/" + section);
-        return Render<Pages.Map>(p => p.Add(m => m.Cluster, "web-pair"));
+        Services.GetRequiredService<NavigationManager>().NavigateTo($"clusters/{Portal.Status.Cluster.Name}/{section}");
+        RouteData? route = null;
+        using var router = Render<Router>(p => p.Add(r => r.AppAssembly, typeof(App).Assembly).Add(r => r.Found, found =>
+        {
+            route ??= found;
+            return "";
+        }));
+        return Render<RouteView>(p => p.Add(view => view.RouteData, route!));
     }
 
     private sealed class NoForgery : AntiforgeryStateProvider

@@ -43,6 +43,20 @@ public static class SamplesShapes
         });
     }
 
+    public static ClusterStatus WebOnNfs()
+    {
+        var files = new FilesystemResource { Name = "files", Device = "192.0.2.9:/www", Directory = "/var/www", FsType = "nfs" };
+        var apache = new SystemdResource { Name = "apache", Unit = "apache2.service" };
+        return Running(["www1", "www2", "www3"], [Floating(0) with { Resources = [files, .. Floating(0).Resources, apache] }]);
+    }
+
+    public static ClusterStatus Machines()
+    {
+        string[] names = ["mail", "wiki", "git", "build", "ldap"];
+        var groups = names.Select(name => new Group { Name = name, Resources = [new VmResource { Name = name, Config = $"/vm/{name}.xml" }] });
+        return Running(["kvm1", "kvm2", "kvm3"], [.. groups]);
+    }
+
     private static Group Floating(int i) =>
         new() { Name = $"web{i}", Resources = [new IpResource { Name = $"vip{i}", Address = $"192.0.2.{100 + i}" }] };
 

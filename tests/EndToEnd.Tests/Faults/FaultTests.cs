@@ -13,6 +13,7 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
     private const int Patience = 90;
 
     private readonly List<Fault> _faults = [];
+    private readonly Dictionary<string, IPage> _tabs = new(StringComparer.Ordinal);
     private BrowserSession _session = null!;
     private string _holder = Lab.Master;
 
@@ -29,7 +30,14 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
         await Page.GotoAsync((string)(await link.Content.ReadFromJsonAsync<JsonNode>())!["url"]!);
         await Page.Locator("form[action='account/once'] button").ClickAsync();
         await Page.WaitForSelectorAsync("main[data-interactive]");
-        await _session.OpenAsync("/clusters/lvs-dr-pair");
+        await _session.OpenAsync("/clusters/lvs-dr-pair/failover");
+        foreach (var section in StatusPage.Sections)
+        {
+            _tabs[section] = await Page.Context.NewPageAsync();
+            await _tabs[section].GotoAsync(new Uri(demo.Address, "/clusters/lvs-dr-pair/" + section).ToString());
+            await _tabs[section].WaitForSelectorAsync("main[data-interactive]");
+        }
+
         await AgreeAsync();
     }
 
@@ -76,36 +84,42 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
     public async Task The_buttons_of_the_page_do_what_they_say()
     {
         const string All = "lvs-backup lvs-master web1 web2", Others = "lvs-backup lvs-master web1";
-        const string Master = "#nodes tr:has-text('lvs-master')", Web2 = "#services tr:has-text('web2')";
-        await PressAsync("#groups", "Move to lvs-backup…", new(Lab.Backup, All));
-        await PressAsync("#groups", "Release…", new(Lab.Master, All));
-        await PressAsync("#groups", "Stop…", new("", Reality.Unanswered));
-        await PressAsync("#groups", "Start…", new(Lab.Master, All));
-        await PressAsync(Master, "Standby…", new(Lab.Backup, All));
-        await PressAsync("section:has(> #problems)", "Bring online", new(Lab.Master, All));
-        await PressAsync(Web2, "Drain", new(Lab.Master, Others), asks: false);
-        await PressAsync(Web2, "End draining", new(Lab.Master, All), asks: false);
-        await PressAsync(Web2, "Remove…", new(Lab.Master, Others));
-        await Page.Locator("#services button.add").ClickAsync();
-        await Page.Locator("dialog[open] label.field:has(> span:text-matches('^address')) input").First.FillAsync("192.168.2.253");
-        await PressAsync("dialog[open] .actions.end", "Preview", new(Lab.Master, All));
+        var group = _tabs["services"].Locator("#groups");
+        var web2 = _tabs["services/http"].Locator("#servers tr:has-text('web2')");
+        await PressAsync(group, "Move to lvs-backup…", new(Lab.Backup, All));
+        await PressAsync(group, "Release…", new(Lab.Master, All));
+        await PressAsync(group, "Stop…", new("", Reality.Unanswered));
+        await PressAsync(group, "Start…", new(Lab.Master, All));
+        await PressAsync(_tabs["nodes"].Locator("#nodes tr:has-text('lvs-master')"), "Standby…", new(Lab.Backup, All));
+        await PressAsync(_tabs["map"].Locator("section:has(> #problems)"), "Bring online", new(Lab.Master, All));
+        await PressAsync(web2, "Drain", new(Lab.Master, Others), asks: false);
+        await PressAsync(web2, "End draining", new(Lab.Master, All), asks: false);
+        await PressAsync(web2, "Remove…", new(Lab.Master, Others));
+        await web2.Page.Locator("[data-task=add-servers]").ClickAsync();
+        await web2.Page.Locator("dialog[open] [name=realServers]").FillAsync("192.168.2.253");
+        await web2.Page.Keyboard.PressAsync("Enter");
+        await web2.Page.Locator("dialog[open] button.apply").ClickAsync();
+        await ShowsAsync(new(Lab.Master, All), _ => true, "Add servers");
     }
 
-    private async Task PressAsync(string where, string button, Reality expected, bool asks = true)
+    private async Task PressAsync(ILocator where, string text, Reality expected, bool asks = true)
     {
-        if (where.StartsWith('#'))
-            await Page.Locator(where + " .more").First.ClickAsync();
-        await Page.Locator(where).GetByRole(AriaRole.Button, new() { Name = button }).First.ClickAsync();
+        var page = where.Page;
+        var button = where.Locator("button", new() { HasText = text }).First;
+        await button.WaitForAsync(new() { State = WaitForSelectorState.Attached });
+        if (await button.IsHiddenAsync())
+            await where.Locator(".more").First.ClickAsync();
+        await button.ClickAsync();
         if (asks)
         {
-            log.WriteLine(await Page.Locator("dialog[open] .cli pre").TextContentAsync());
+            log.WriteLine(await page.Locator("dialog[open] .cli pre").TextContentAsync());
             if (expected.Holder.Length == 0)
-                await Page.Locator("dialog[open] input[type=checkbox]").CheckAsync();
-            await Page.Locator("dialog[open] button.primary").ClickAsync();
+                await page.Locator("dialog[open] .consent input").CheckAsync();
+            await page.Locator("dialog[open] button.primary").ClickAsync();
         }
 
-        await ShowsAsync(expected, _ => true, button);
-        await Assertions.Expect(Page.Locator(".operation.busy")).ToHaveCountAsync(0, new() { Timeout = Patience * 1000 });
+        await ShowsAsync(expected, _ => true, text);
+        await Assertions.Expect(page.Locator(".operation.busy")).ToHaveCountAsync(0, new() { Timeout = Patience * 1000 });
     }
 
     private async Task CauseAsync(Fault fault)
@@ -139,7 +153,7 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
             : new Reality(lost.Contains(Lab.Master) ? Lab.Backup : Lab.Master, string.Join(' ', servers));
         var (grade, banner) = lost.Count > 1 ? ("bad", "clients get no answer")
             : lost is [var only] ? ("warn", only)
-            : _faults.Exists(f => f.LosesServer) ? ("warn", ":80") : ("good", $"{Reality.Vip} is on {Lab.Master}");
+            : _faults.Exists(f => f.LosesServer) ? ("warn", "Real server") : ("good", $"{Reality.Vip} is on {Lab.Master}");
         await ShowsAsync(expected,
             shown => shown.Grade == grade && shown.Banner.Contains(banner, StringComparison.Ordinal)
                 && shown.BadNodes == string.Join(' ', lost.Count > 1 ? [.. Reality.Nodes] : lost)
@@ -152,9 +166,9 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
     private async Task ShowsAsync(Reality expected, Func<StatusPage, bool> isRight, string step)
     {
         await Demonstration.UntilAsync(
-            () => StatusPage.ReadAsync(Page), shown => shown.TablesShow(expected) && isRight(shown), $"{step}: {expected}", Patience);
+            () => StatusPage.ReadAsync(_tabs), shown => shown.TablesShow(expected) && isRight(shown), $"{step}: {expected}", Patience);
         var agreed = await Demonstration.UntilAsync(
-            async () => (Real: await Reality.OfAsync(demo.Lab), Shown: await StatusPage.ReadAsync(Page)),
+            async () => (Real: await Reality.OfAsync(demo.Lab), Shown: await StatusPage.ReadAsync(_tabs)),
             now => now.Real == expected && now.Shown.TablesShow(now.Real) && isRight(now.Shown), $"{step}: the hosts agree", Patience);
         log.WriteLine($"{step}: {agreed.Shown.Banner} {agreed.Shown.Problems}");
     }
@@ -169,7 +183,6 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
               return `to ${document.querySelector('#story-to')?.textContent}, silent: ${silent.join(' ')}`;
             }
             """;
-        await Page.Locator("nav [data-key=f]").ClickAsync();
         var expected = $"to {(holder.Length > 0 ? holder : "–")}, silent: {string.Join(' ', LostNodes)}";
         try
         {
@@ -179,7 +192,5 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
         {
             await _session.PictureAsync("timeline" + string.Concat(_faults.Select(f => $"-{f.Verb}-{f.Node}")));
         }
-
-        await Page.Locator("nav [data-key=m]").ClickAsync();
     }
 }

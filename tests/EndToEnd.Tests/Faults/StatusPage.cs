@@ -2,30 +2,36 @@ using Microsoft.Playwright;
 
 namespace ClusterPortal.EndToEnd.Tests.Faults;
 
-/// <summary>What the cluster's page shows at one moment. Names are sorted and separated by spaces.</summary>
+/// <summary>What the cluster's pages show. Names are sorted and separated by spaces.</summary>
 internal sealed record StatusPage(
     string Grade, string Banner, string Problems, string Group, string Holder, string MapHolder, string BadNodes, string UpServers,
     string BusyServers)
 {
-    private const string Script = """
-        () => {
-          const all = selector => [...document.querySelectorAll(selector)];
-          const text = selector => all(selector).map(e => e.textContent).join(' ').replace(/\s+/g, ' ').trim();
-          const names = rows => rows.map(row => row.querySelector('th').textContent.trim().split(' ').at(-1)).sort().join(' ');
-          return [
-            document.querySelector('.verdict')?.classList[1] ?? '', text('.verdict'), text('section:has(> #problems) li'),
-            text('.group .row .state, .group .owner'), names(all('#nodes tbody tr:has(.vip)')),
-            text('.map .node:has(.badge) .strong, .path .column:nth-of-type(3) .active strong'),
-            names(all('#nodes tbody tr:has(.state.bad)')), names(all('#services tbody tr:has(.state.good)')),
-            names(all('#services tbody tr').filter(row => parseInt(row.querySelector('[data-name=CPS]')?.textContent) > 0)),
-          ];
-        }
-        """;
+    /// <summary>Below the cluster's address. Each stays open in a tab of its own.</summary>
+    public static readonly string[] Sections = ["map", "services", "nodes", "services/http"];
 
-    public static async Task<StatusPage> ReadAsync(IPage page)
+    /// <param name="tabs">By their sections.</param>
+    public static async Task<StatusPage> ReadAsync(IReadOnlyDictionary<string, IPage> tabs)
     {
-        var seen = await page.EvaluateAsync<string[]>(Script);
-        return new(seen[0], seen[1], seen[2], seen[3], seen[4], seen[5], seen[6], seen[7], seen[8]);
+        return new(
+            (await tabs["map"].Locator(".verdict").GetAttributeAsync("class"))!.Split(' ')[1],
+            await TextAsync("map", ".verdict"),
+            await TextAsync("map", "section:has(> #problems) li"),
+            await TextAsync("services", ".group .top .pill, .group .owner"),
+            await NamesAsync("nodes", "#nodes tbody tr:has(.vip) th a"),
+            await NamesAsync("map", ".map .node:has(.badge) .strong, .path .nodes .active:has(.vip) a"),
+            await NamesAsync("nodes", "#nodes tbody tr:has(.pill.bad) th a"),
+            await NamesAsync("services/http", "#servers tbody tr:has(.pill.good) strong"),
+            await NamesAsync("services/http", "#servers tbody tr:has(.rate:text-matches('^[1-9]')) strong"));
+
+        async Task<string> TextAsync(string tab, string selector) => string.Join(' ', await WordsAsync(tab, selector));
+
+        async Task<string> NamesAsync(string tab, string selector) =>
+            string.Join(' ', (await WordsAsync(tab, selector)).Order(StringComparer.Ordinal));
+
+        async Task<string[]> WordsAsync(string tab, string selector) =>
+            string.Join(' ', await tabs[tab].Locator(selector).AllTextContentsAsync())
+                .Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
     }
 
     public bool TablesShow(Reality real)

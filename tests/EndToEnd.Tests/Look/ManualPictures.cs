@@ -40,7 +40,7 @@ internal sealed class ManualPictures(BrowserSession session, string folder)
         await SaveAsync("what-if.png", "section:has(> #prediction)");
 
         await session.OpenAsync(Cluster + "nodes/" + Lab.Master);
-        await Page.GetByRole(AriaRole.Button, new() { Name = "standby" }).First.ClickAsync();
+        await Page.GetByRole(AriaRole.Button, new() { Name = "Take out of service" }).First.ClickAsync();
         await Page.Locator("dialog[open]").GetByText(Lab.Backup).First.WaitForAsync();
         await Assertions.Expect(Page.Locator("dialog[open] p.soft[role=status]")).ToHaveCountAsync(0); // the plan is being made
         await SaveAsync("plan.png", "dialog[open]");
@@ -57,7 +57,7 @@ internal sealed class ManualPictures(BrowserSession session, string folder)
         await Assertions.Expect(Page.Locator(".verdict")).ToContainTextAsync("Failed over to " + Lab.Backup);
 
         await session.OpenAsync(Cluster + "failover");
-        await Assertions.Expect(Page.Locator("section:has(#story) strong")).ToContainTextAsync("measured");
+        await Assertions.Expect(Page.Locator("#downtime")).ToContainTextAsync("measured");
         await SaveAsync("failover.png", "section:has(#story)");
         await session.OpenAsync($"/culture/zh-Hans?returnTo={Cluster}failover");
         await SaveAsync("failover.zh-Hans.png", "section:has(#story)");

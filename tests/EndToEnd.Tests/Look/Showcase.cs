@@ -36,7 +36,7 @@ public static class Showcase
         portal.Others.AddRange([Drifted(Named(Samples.Split(), "split")), Fresh(), Large(), Calm(), Blind(), Named(Guarded.Status(), "guarded"), Named(SamplesLarge.Status("shops"), "shops")]);
         portal.Others.AddRange(
             [Anycast(), Named(SamplesShapes.Pair(), "pair"), Named(SamplesShapes.Database(), "database"),
-                Named(SamplesShapes.Wide(), "wide")]);
+                Named(SamplesShapes.Wide(), "wide"), Named(SamplesShapes.WebOnNfs(), "intranet"), Named(SamplesShapes.Machines(), "kvm")]);
         portal.History.AddRange([Check(7, EventKind.CheckFailed), Check(6.5, EventKind.CheckRecovered), Check(0.03, EventKind.CheckFailed)]);
         portal.History.Add(Samples.Event(-2_000, "lvs-master", EventKind.TableDrift, EventSeverity.Warning, ("what", "192.168.2.254:80, server 192.168.2.252:80: is missing")) with { At = Samples.Now.AddMinutes(-9) });
         portal.History.AddRange(Enumerable.Range(1, ManyEvents).Select(i => Samples.Events()[i % 5] with { Id = -i, At = Samples.Now.AddSeconds(-60 - (i * 7)) }));

@@ -17,6 +17,11 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("map-large", "/clusters/large/map"),
         new("map-pair", "/clusters/pair/map"),
         new("map-database", "/clusters/database/map"),
+        new("map-nfs", "/clusters/intranet/map"),
+        new("map-machines", "/clusters/kvm/map"),
+        new("map-table", Pair + "map", page => page.Locator("#now .tabs button").Last.ClickAsync()),
+        new("account", Pair + "map", OpenAccountAsync),
+        new("sign-in", "/sign-in"),
         new("map-wide", "/clusters/wide/map"),
         new("map-many", "/clusters/shops/map"),
         new("map-anycast", "/clusters/anycast/map"),
@@ -32,7 +37,9 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("node-silent", Pair + "nodes/lvs-master"),
         new("services-many", "/clusters/shops/services", WalkAsync),
         new("menu", "/clusters/split/groups", GoByMenuAsync),
-        new("service", Pair + "services/http", page => page.Locator("canvas").Nth(4).WaitForAsync()),
+        new("service", Pair + "services/http", page => page.Locator("canvas").WaitForAsync()),
+        new("service-ipvsadm", Pair + "services/http", page => page.Locator("#servers .tabs button").Last.ClickAsync()),
+        new("service-drain", Pair + "services/http", DrainSelectedAsync),
         new("service-large", "/clusters/large/services/http"),
         new("connectivity", "/clusters/split/connectivity"),
         new("drift", "/clusters/split/drift"),
@@ -43,7 +50,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("operations", Pair + "operations"),
         new("what-if", Pair + "what-if", page => page.Locator(".matrix button").First.ClickAsync()),
         new("drill", Pair + "what-if", page => page.Locator("main section:has(#drill) button").First.ClickAsync()),
-        new("standby", "/clusters/split/nodes/lvs-master", page => page.Locator("main header .actions button").First.ClickAsync()),
+        new("patch", "/clusters/calm/nodes/lvs-master", page => OpenDialogAsync(page, "main > header button.primary")),
         new("troubleshooting", "/help/troubleshooting/duplicate-address"),
         new("access", "/access"),
         new("access-edit", "/access", page => page.Locator("section:has(#users) td button").First.ClickAsync()),
@@ -60,6 +67,25 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         .. EditingStops.All,
         .. SetupStops.All,
     ];
+
+    private static async Task OpenDialogAsync(IPage page, string button)
+    {
+        await page.Locator(button).First.ClickAsync();
+        await page.Locator("dialog[open]").WaitForAsync();
+    }
+
+    private static async Task DrainSelectedAsync(IPage page)
+    {
+        await page.Locator("#servers tbody input").Nth(1).CheckAsync();
+        await OpenDialogAsync(page, "#servers > header > .actions > button:not(.primary)");
+    }
+
+    private static async Task OpenAccountAsync(IPage page)
+    {
+        if (await page.Locator("button.menu").IsVisibleAsync())
+            await page.Locator("button.menu").ClickAsync();
+        await page.Locator("[popovertarget=account]").ClickAsync();
+    }
 
     /// <summary>With the keyboard alone.</summary>
     private static async Task SearchManualAsync(IPage page)
@@ -87,9 +113,9 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         if (!await menu.IsVisibleAsync())
             return;
         await menu.ClickAsync();
-        await page.Locator("nav [data-key=f]").ClickAsync();
+        await page.Locator("nav [data-key=b]").ClickAsync();
         await page.Locator("button.menu[aria-expanded=false]").ClickAsync();
-        await page.Locator("nav [data-key=f][aria-current]").WaitForAsync();
+        await page.Locator("nav [data-key=b][aria-current]").WaitForAsync();
     }
 
     /// <summary>The keyboard goes on into rows that were not drawn before.</summary>

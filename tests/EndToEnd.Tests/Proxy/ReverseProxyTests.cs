@@ -106,6 +106,7 @@ public sealed class ReverseProxyTests(TwoPortals portals) : IAsyncLifetime
         await page.WaitForSelectorAsync("main[data-interactive]");
         await page.Locator("h2 a", new() { HasText = "page" }).ClickAsync();
         await Assertions.Expect(page).ToHaveURLAsync(portals.Url + "/clusters/page/map");
+        await page.Locator("[popovertarget=account]").ClickAsync();
         await page.Locator("a[lang='zh-Hans'][href*='clusters']").ClickAsync();
         await page.WaitForSelectorAsync("html[lang='zh-Hans'] main[data-interactive]");
         Assert.Equal(portals.Url + "/clusters/page/map", page.Url);
@@ -115,6 +116,7 @@ public sealed class ReverseProxyTests(TwoPortals portals) : IAsyncLifetime
 
         await page.GotoAsync(portals.Url + "/swagger");
         await Assertions.Expect(page.Locator(".servers select")).ToHaveValueAsync("/ha");
+        await page.Locator(".opblock-tag[data-tag='Access']").ClickAsync();
         var write = page.Locator(".opblock-post:has([data-path='/api/v1/sign-in-links'])");
         await write.Locator(".opblock-summary-control").ClickAsync();
         await write.Locator(".try-out__btn").ClickAsync();
@@ -129,6 +131,7 @@ public sealed class ReverseProxyTests(TwoPortals portals) : IAsyncLifetime
         await CreateAsync("later");
         await page.WaitForSelectorAsync("main[data-interactive] h2 a:text-is('later')");
 
+        await page.Locator("[popovertarget=account]").ClickAsync();
         await page.Locator("form[action='account/sign-out'] button").ClickAsync();
         // The open page may notice the end of its session first, and then adds its own address as returnTo.
         await page.WaitForURLAsync(url => url.Split('?')[0] == portals.Url + "/sign-in");
