@@ -12,6 +12,7 @@ public sealed partial class EnrolPanel
 
     private readonly Dictionary<string, CreatedEnrollmentToken> _secrets = new(StringComparer.Ordinal);
     private PortalError? _error;
+    private bool _wasFinished;
 
     [Parameter, EditorRequired]
     public ClusterStatus Status { get; set; } = null!;
@@ -24,6 +25,15 @@ public sealed partial class EnrolPanel
 
     /// <summary>A node that got its command here stays listed, so that the user sees it come online.</summary>
     private IEnumerable<NodeStatus> Listed => Status.Nodes.Where(n => !n.Enrolled || _secrets.ContainsKey(n.Name));
+
+    /// <summary>A failure after the last step is an incident, and must not bring the steps and their used commands back.</summary>
+    protected override void OnParametersSet()
+    {
+        var isFinished = _secrets.Count > 0 && Listed.All(IsOnline) && SetupStep.Of(Page.View).All(step => step.IsDone);
+        if (_wasFinished && !isFinished)
+            _secrets.Clear();
+        _wasFinished = isFinished;
+    }
 
     private static bool IsOnline(NodeStatus node) => node is { Enrolled: true, Connected: true };
 

@@ -21,6 +21,7 @@ public sealed partial class Import
     private ImportForm _form = new(new ImportReport { Lines = [] });
     private ImportOutcome? _outcome;
     private PortalError? _error;
+    private PortalError? _refusal;
     private InputFile? _chooser;
     private string _pasted = "";
     private int _previews;
@@ -146,6 +147,7 @@ public sealed partial class Import
         if (number != _previews)
             return; // a preview with newer answers has overtaken it
         _busy = false;
+        _refusal = null;
         _error = answer.Error;
         if (answer.Value is not { } report)
             return;
@@ -159,7 +161,8 @@ public sealed partial class Import
     {
         _busy = true;
         var answer = await Portal.Import(_draft.Request());
-        (_error, _busy) = (answer.Error, false);
+        _busy = false;
+        _refusal = answer.Error;
         if (answer.Value is { } created)
             Navigation.NavigateTo(Place.To(created.Name, "map"));
     }

@@ -5,6 +5,7 @@ using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
 
 namespace ClusterPortal.Client.Pages;
 
@@ -26,6 +27,9 @@ public sealed partial class New
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
 
+    [Inject]
+    private IJSRuntime Script { get; set; } = null!;
+
     private string Document => CanonicalJson.WriteIndented(_recipe.Build(_answers));
 
     private bool IsDuplicate => _planned.Duplicates.Count > 0 && _planned.Document == Document;
@@ -42,7 +46,7 @@ public sealed partial class New
     private IEnumerable<RecipeField> Questions(RecipeSection section) =>
         _recipe.Fields(_answers).Where(question => question.Section == section);
 
-    private void Toggle(Recipe recipe)
+    private async Task ToggleAsync(Recipe recipe)
     {
         _isChosen = !_isChosen;
         _recipe = recipe;
@@ -51,6 +55,7 @@ public sealed partial class New
             _answers.Forwarding = recipe.ForwardingMethods[0];
         while (recipe.Rows(_answers).Take(3).Count() < 3)
             _answers.Machines.Add(new(MachineRole.Host));
+        await Script.InvokeVoidAsync("clusterPortal.reveal", "recipes"); // on a phone, the card may have been far down
     }
 
     private async Task CreateAsync()

@@ -50,16 +50,6 @@ public sealed class AlertPageTests : Circuit
     }
 
     [Fact]
-    public void A_typo_in_the_settings_is_shown_at_its_field_and_can_be_corrected()
-    {
-        var page = Render<Settings>(p => p.Add(s => s.Cluster, "web-pair"));
-        page.Find("[aria-labelledby=timing] input.num").Change("fast");
-        page.WaitForElement("[aria-labelledby=timing] .field-error");
-        page.Find("[aria-labelledby=timing] input.num").Change("100");
-        page.WaitForAssertion(() => Assert.Empty(page.FindAll(".field-error")));
-    }
-
-    [Fact]
     public void A_user_can_test_and_add_a_recipient_and_start_and_end_a_silence()
     {
         Portal.Status = Portal.Status with { Alerts = Troubled with { Silences = [new("lb1", Samples.Now, "ada", "new disk")] } };

@@ -53,6 +53,14 @@ public sealed class IncidentsPageTests : Circuit
         Assert.Contains("from 2026-10-22 to 2026-11-21", page.Find("p[role=alert]").TextContent, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1_000_000_000, 1, 0, "99.999 %")]
+    [InlineData(0, 2_000, 0, "0 %")]
+    [InlineData(0, 2_000, 3_600_000, "–")]
+    [InlineData(0, 0, 0, "–")]
+    public void A_percentage_hides_no_outage_and_needs_a_test(long served, long down, long unverified, string shown) =>
+        Assert.Equal(shown, new AvailabilityRow(SubjectKind.Service, "http", [new(served, down, unverified)]).Percent);
+
     [Fact]
     public void Days_begin_at_the_readers_midnight()
     {

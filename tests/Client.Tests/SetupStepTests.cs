@@ -23,6 +23,9 @@ public sealed class SetupStepTests : Circuit
 
         page.WaitForAssertion(() => Assert.Equal("The cluster is set up", page.Find(".enrol h2").TextContent));
         Assert.Empty(page.FindAll(".enrol pre"));
+
+        Portal.Push(Portal.Status with { Nodes = [.. Portal.Status.Nodes.Select(node => node with { Connected = false, Report = null })] });
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll(".enrol")));
     }
 
     [Fact]

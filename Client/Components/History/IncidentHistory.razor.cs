@@ -67,8 +67,12 @@ public sealed partial class IncidentHistory
         return answer.As(found => HistoryExport.Incidents(found.Rows, L, Zone));
     }
 
-    private string FileName(string content, HistoryReport report) =>
-        $"{Page.Cluster}-{content}-{Zone.Format(report.Periods[0].From, "yyyyMMdd")}-{Zone.Format(report.Periods[^1].From, "yyyyMMdd")}.csv";
+    private string FileName(string content, HistoryReport report)
+    {
+        var first = Zone.Format(report.Periods[0].From, "yyyyMMdd");
+        var last = Zone.Format(report.Periods[^1].From, "yyyyMMdd");
+        return $"{Page.Cluster}-{content}-{first}-{last}.csv";
+    }
 
     private string RangeName(RangeChoice choice) => L.Word("Incidents_Range", choice.ToString());
 

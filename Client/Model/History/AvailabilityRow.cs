@@ -11,13 +11,16 @@ public sealed record AvailabilityRow(SubjectKind Kind, string Name, IReadOnlyLis
 
     public string Percent => PercentOf(Total)?.ToString("0.###' %'", CultureInfo.InvariantCulture) ?? "–";
 
-    /// <summary>The served share of the verified time, rounded down so that no outage looks like 100. Null without verified time.</summary>
-    public static double? PercentOf(ServedTime time)
+    /// <summary>
+    /// The served share of the verified time, rounded down so that no outage looks like 100. Null if nothing tested the service,
+    /// because then only its outages are known.
+    /// </summary>
+    public static double? PercentOf(ServedTime time) => time switch
     {
-        ArgumentNullException.ThrowIfNull(time);
-        var verified = time.ServedMs + time.OutageMs;
-        return verified == 0 ? null : Math.Floor(100_000.0 * time.ServedMs / verified) / 1_000;
-    }
+        { ServedMs: > 0 } => Math.Floor(100_000.0 * time.ServedMs / (time.ServedMs + time.OutageMs)) / 1_000,
+        { OutageMs: > 0, UnverifiedMs: 0 } => 0,
+        _ => null,
+    };
 
     /// <summary>A VIP's services stand for it, so its group gets a row only if it has another VIP or is asked for.</summary>
     /// <param name="name">Only the group or service of this name; empty for all.</param>

@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Client.Model.History;
 
 /// <summary>All that the Incidents page has read at one time.</summary>
-/// <param name="Availability">The worst first.</param>
+/// <param name="Availability">The longest downtime first.</param>
 public sealed record HistoryReport(
     HistoryRange Range, IReadOnlyList<TimeRange> Periods, IReadOnlyList<AvailabilityRow> Availability, IncidentSelection Incidents)
 {
@@ -22,5 +22,5 @@ public sealed record HistoryReport(
     }
 
     private static List<AvailabilityRow> WorstFirst(IEnumerable<AvailabilityRow> rows) =>
-        [.. rows.OrderBy(row => AvailabilityRow.PercentOf(row.Total) ?? double.MaxValue)];
+        [.. rows.OrderByDescending(row => row.Total.OutageMs).ThenByDescending(row => row.Total.ServedMs)];
 }

@@ -33,10 +33,8 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
 
         var (subjects, now) = (only.Count > 0 ? only : SubjectsOf(head.Topology), time.GetUtcNow());
         var (range, down) = (Until(at, now), Down(there, now));
-        var spans = (await store.ReadAsync(head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], cancellationToken))
-            .ToLookup(span => span.Subject, StringComparer.Ordinal);
-        var sums = subjects.Select(one => AvailabilitySum.Of(one, [.. spans[AvailabilitySpan.SubjectOf(one)]], range, down.Contains(one)))
-            .ToList();
+        var spans = await SpansAsync(there, subjects, cancellationToken);
+        var sums = subjects.Select(one => AvailabilitySum.Of(one, [.. spans[one]], range, down.Contains(one))).ToList();
         var preceding = await changes.BeforeAsync(
             head.Id, sums.SelectMany(sum => sum.Outages.Take(limit)).Select(outage => outage.StartedAt), cancellationToken);
         return Answers.Ok(new ClusterAvailability(range.From, range.To,
@@ -50,8 +48,7 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
     internal async Task<List<IReadOnlyList<ServedTime>>> ByPeriodAsync(LiveCluster cluster,
         IReadOnlyList<(SubjectKind Kind, string Name)> subjects, IReadOnlyList<TimeRange> periods, CancellationToken cancellationToken)
     {
-        var stored = await store.ReadAsync(cluster.Head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], cancellationToken);
-        var spans = stored.ToLookup(span => span.KindAndName);
+        var spans = await SpansAsync(cluster, subjects, cancellationToken);
         var now = time.GetUtcNow();
         var kept = Until(at: null, now);
         var down = Down(cluster, now);
@@ -71,6 +68,13 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
     /// <summary>A later revision may have marked more as secret.</summary>
     internal static OutageCause WithoutSecrets(OutageCause cause, LiveCluster cluster) =>
         cause with { Message = cluster.Redactor.Clean(cause.Message) };
+
+    private async Task<ILookup<(SubjectKind Kind, string Name), AvailabilitySpan>> SpansAsync(
+        LiveCluster cluster, IEnumerable<(SubjectKind Kind, string Name)> subjects, CancellationToken cancellationToken)
+    {
+        var stored = await store.ReadAsync(cluster.Head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], cancellationToken);
+        return EventGaps.WithNewest(stored, cluster, time.GetUtcNow()).ToLookup(span => span.KindAndName);
+    }
 
     private static List<(SubjectKind Kind, string Name)> SubjectsOf(ClusterTopology topology) =>
     [

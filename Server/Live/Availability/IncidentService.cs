@@ -25,11 +25,13 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         var before = long.MaxValue;
         if (query.Cursor is { Length: > 0 } cursor && !long.TryParse(cursor, CultureInfo.InvariantCulture, out before))
             return Answers.Invalid<IncidentPage>("/cursor", "out-of-range", $"cursor must come from the previous page of incidents.");
+        var newest = there.Snapshots.Now.Failovers is [var first, ..] ? first : null;
+        var question = new Question(query, newest?.Id, newest?.DowntimeMs);
         Reading? reading;
         lock (_gate)
         {
-            if (!_last.TryGetValue(there, out reading) || reading.Query != query || time.GetElapsedTime(reading.At) > SharedFor)
-                _last.AddOrUpdate(there, reading = new(query, time.GetTimestamp(), PageAsync(there, query, before)));
+            if (!_last.TryGetValue(there, out reading) || reading.Question != question || time.GetElapsedTime(reading.At) > SharedFor)
+                _last.AddOrUpdate(there, reading = new(question, time.GetTimestamp(), PageAsync(there, query, before)));
         }
 
         return Answers.Ok(await reading.Page.WaitAsync(cancellationToken));
@@ -40,8 +42,9 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
     internal async Task<List<Incident>> ListAsync(
         LiveCluster cluster, string subject, DateTimeOffset? at, CancellationToken cancellationToken)
     {
-        var spans = await store.OutagesAsync(cluster.Head.Id, cancellationToken);
+        var stored = await store.OutagesAsync(cluster.Head.Id, cancellationToken);
         var now = time.GetUtcNow();
+        var spans = EventGaps.WithNewest(stored, cluster, now);
         var range = AvailabilityService.Until(at, now);
         var down = AvailabilityService.Down(cluster, now);
         return Incidents.Shared(spans.GroupBy(span => span.KindAndName)
@@ -70,5 +73,8 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         return new(page, cursor, all.Count(one => !one.Planned), all.Count(one => one.Planned));
     }
 
-    private sealed record Reading(IncidentQuery Query, long At, Task<IncidentPage> Page);
+    /// <summary>The newest failover is part of it, so that a shared page is never behind the status.</summary>
+    private sealed record Question(IncidentQuery Query, long? Failover, double? DowntimeMs);
+
+    private sealed record Reading(Question Question, long At, Task<IncidentPage> Page);
 }

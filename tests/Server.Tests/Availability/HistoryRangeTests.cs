@@ -16,7 +16,8 @@ public sealed class HistoryRangeTests(PortalFixture portal)
         var midnight = new DateTimeOffset(DateTime.UtcNow.Date.AddDays(-5)).ToOffset(TimeSpan.FromHours(8));
         TimeRange[] days = [.. Enumerable.Range(-1, 3).Select(day => new TimeRange(midnight.AddDays(day), midnight.AddDays(day + 1)))];
         var served = new AvailabilitySpan(portal.Live.Find(name)!.Head.Id, "group:vip", 1, ServedState.Served, days[0].From, days[1].To);
-        var gap = new AvailabilitySpan(served.ClusterId, "group:vip", -1, ServedState.NotServed, midnight.AddSeconds(-2), midnight.AddSeconds(3))
+        var gap = new AvailabilitySpan(
+            served.ClusterId, "group:vip", -1, ServedState.NotServed, midnight.AddSeconds(-2), midnight.AddSeconds(3))
         {
             Cause = new(OutageCause.Probe, "no answer"),
         };
