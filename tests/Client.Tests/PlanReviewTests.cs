@@ -99,7 +99,7 @@ public sealed class PlanReviewTests : Circuit
         var page = Standby("lvs-backup");
         Assert.Equal(["start standby web-pair lvs-backup"], Portal.Calls);
         Portal.ActionPlan = Task.FromResult(Answers.Ok(Stopping));
-        page.Find("header button").Click();
+        PressStandby(page);
         Assert.Single(Portal.Calls);
         Accept(page, Primary);
         Assert.Equal(2, Portal.Calls.Count);
@@ -140,10 +140,13 @@ public sealed class PlanReviewTests : Circuit
         page.Find(button).Click();
     }
 
+    private static void PressStandby(IRenderedComponent<NodePage> page) =>
+        page.FindAll("header button").First(button => button.TextContent.Trim().StartsWith("Standby", StringComparison.Ordinal)).Click();
+
     private IRenderedComponent<NodePage> Standby(string node)
     {
         var page = Render<NodePage>(p => p.Add(n => n.Cluster, "web-pair").Add(n => n.Node, node));
-        page.Find("header button").Click();
+        PressStandby(page);
         return page;
     }
 }

@@ -39,6 +39,7 @@ public sealed class DraftBrowserTests
         Assert.DoesNotContain("draft:", await StoredAsync("localStorage"), StringComparison.Ordinal);
 
         await page.RouteAsync("**/account/sign-out", route => route.FulfillAsync(new() { ContentType = "text/html", Body = "signed out" }));
+        await page.Locator("[popovertarget=account]").ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
         await page.WaitForURLAsync("**/account/sign-out");
         Assert.DoesNotContain("draft:", await StoredAsync("sessionStorage"), StringComparison.Ordinal);

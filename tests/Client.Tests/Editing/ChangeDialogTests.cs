@@ -59,6 +59,16 @@ public sealed class ChangeDialogTests : DialogCircuit
     }
 
     [Fact]
+    public void What_was_typed_before_Escape_is_not_planned()
+    {
+        Edit(Server);
+        Field("address").Input("192.168.2.2");
+        Page.Find("dialog.task").TriggerEvent("oncancel", EventArgs.Empty);
+        Answer("address", "192.168.2.2");
+        Assert.Empty(Portal.Calls);
+    }
+
+    [Fact]
     public void Each_plan_that_stops_service_needs_its_own_consent()
     {
         Portal.PlanToGive = Stopping;

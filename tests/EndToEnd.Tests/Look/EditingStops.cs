@@ -25,6 +25,8 @@ public static class EditingStops
         new("edit-timing", Pair + "settings", page => UnfoldAsync(page, "edit-timing", ".settings")),
         new("add-server", Pair + "services/http", page => OpenAsync(page, "add-servers")),
         new("edit-service", Pair + "services/http", page => UnfoldAsync(page, "edit-virtualServices", ".settings")),
+        new("duplicate-service", Pair + "services/http", page => OpenAsync(page, "duplicate-service")),
+        new("edit-check", Pair + "services/http", page => OpenAsync(page, "edit-check")),
         new("edit-server", Pair + "services/http", page => OpenAsync(page, "edit-realServers")),
         new("add-resource", Pair + "groups", page => OpenAsync(page, "add-resource")),
         new("edit-group", Pair + "groups", page => OpenAsync(page, "edit-groups")),
@@ -69,8 +71,18 @@ public static class EditingStops
         await Expect(Field(page, "check/request")).ToBeFocusedAsync();
     }
 
+    /// <summary>A dialog that was left by Escape or by its button opens empty again.</summary>
     private static async Task MistypeVipAsync(IPage page)
     {
+        await OpenAsync(page, "add-vip");
+        await Field(page, "address").FillAsync("192.168.2.1");
+        await page.Keyboard.PressAsync("Escape");
+        await OpenAsync(page, "add-vip");
+        await Expect(Field(page, "address")).ToBeEmptyAsync();
+        await Field(page, "address").FillAsync("192.168.2.100");
+        await page.Keyboard.PressAsync("Enter");
+        await page.Locator("dialog[open] button.apply").ClickAsync();
+        await Expect(page.Locator("dialog.task")).ToHaveCountAsync(0);
         await OpenAsync(page, "add-vip");
         await Field(page, "address").FillAsync("192.168.2");
         await page.Keyboard.PressAsync("Tab");

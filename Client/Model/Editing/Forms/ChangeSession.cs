@@ -16,6 +16,7 @@ public sealed class ChangeSession(IPortal portal, string cluster, ChangeForm for
     /// <summary>Counts the edits, so that a plan of earlier answers is never shown or applied.</summary>
     private int _edits;
     private bool _isPlanWanted;
+    private bool _hasEnded;
 
     public ChangeForm Form => form;
 
@@ -87,11 +88,14 @@ public sealed class ChangeSession(IPortal portal, string cluster, ChangeForm for
     /// <summary>Leaving a field whose answer is planned already keeps the plan, and the consent to it.</summary>
     public Task AnswerAsync(Question question, string text)
     {
-        if (_typing is null && text == form.AnswerTo(question))
+        if (_hasEnded || (_typing is null && text == form.AnswerTo(question)))
             return Task.CompletedTask;
         Type(question, text);
         return PreviewAsync();
     }
+
+    /// <summary>A closing dialog takes the focus from its field, which must not count as an answer.</summary>
+    public void End() => _hasEnded = true;
 
     public Task PreviewAsync()
     {
