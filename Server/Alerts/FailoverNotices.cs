@@ -49,7 +49,12 @@ internal sealed class FailoverNotices(IAlertWording words)
         var cause = words.Cause(arrival.Story);
         if (arrival.FailedCondition is { } failed)
             return $"{cause} {failed.Said("condition")} on {failed.Node}: {failed.Said("detail")}";
-        return ClusterView.Of(status).DrillOf(arrival.Story) is { } drill ? $"{cause}, during the drill \"{drill}\"" : cause;
+        var view = ClusterView.Of(status);
+        if (view.DrillOf(arrival.Story) is { } drill)
+            return $"{cause}, during the drill \"{drill}\"";
+
+        // A drill that was started on a node has no name.
+        return arrival.IsFault && view.Problems.Any(problem => problem.Code == NodeWarning.Drill) ? $"{cause}, during a drill" : cause;
     }
 
     private static string Some(List<string> names) => string.Join(", ", names.Take(MostNames))

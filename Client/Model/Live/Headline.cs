@@ -22,9 +22,15 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
     {
         ArgumentNullException.ThrowIfNull(view);
         var headline = OfState(view, now, words);
-        if (view.DrillAt(view.Status.At) is not { } drill)
-            return headline;
-        return headline with { Text = $"{words.Say("Headline_Drill", ("name", words.Word("DrillName", drill)))} {headline.Text}" };
+        return headline with { Text = $"{Drill(view, words)} {headline.Text}".TrimStart() };
+    }
+
+    /// <summary>A drill that was started on a node has no name.</summary>
+    private static string Drill(ClusterView view, IStringLocalizer words)
+    {
+        if (view.DrillAt(view.Status.At) is { } name)
+            return words.Say("Headline_Drill", ("name", words.Word("DrillName", name)));
+        return view.Problems.Any(problem => problem.Code == NodeWarning.Drill) ? words.Say("Headline_NodeDrill") : "";
     }
 
     private static Headline OfState(ClusterView view, DateTimeOffset now, IStringLocalizer words)

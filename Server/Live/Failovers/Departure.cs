@@ -108,10 +108,10 @@ internal sealed class Departure
     private bool HasOutlasted(Silence silence, ClusterEvent? left)
     {
         var leaseOver = silence.Since + (2 * _deadtime);
-        if (WasReachable)
+        if (WasReachable || Stop is { Kind: not EventKind.LeaseLost })
             return left?.Order > leaseOver;
-        var stillOwned = Stop is { Kind: EventKind.LeaseLost } ? Stop.Order - _keepalive : Stop?.Order ?? long.MaxValue;
-        return _ownWords.Exists(e => e.Order > leaseOver && e.Order <= stillOwned);
+        var stillOwned = (Stop?.Order - _keepalive) ?? left?.Order ?? long.MaxValue;
+        return _ownWords.Exists(e => e.Order > leaseOver && e.Order < stillOwned);
     }
 
     /// <summary>The agent crashed, and was back before a peer gave it up. Its VIPs answered until the new agent removed them.</summary>
@@ -132,7 +132,8 @@ internal sealed class Departure
     private IEnumerable<ClusterEvent> AboutOwner(Move move, ClusterTopology topology)
     {
         // The members stop sending to a removed node before it learns of its removal, so it declares them dead.
-        var said = Events.Where(e => _owner is not null && e.Said("peer") == _owner)
+        var said = Events.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp or EventKind.HeartbeatMissed)
+            .Where(e => _owner is not null && e.Said("peer") == _owner)
             .Where(e => e.Node == move.To || topology.Nodes.Any(node => node.Name == e.Node));
 
         // An owner that orders its own group's first start has rebooted, so its return does not end the outage.

@@ -20,7 +20,7 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
         var moves = new List<Move>();
         var next = After(-1, owner: null);
         var hasStopped = false;
-        foreach (var (i, e) in history.Index().Where(one => one.Item.Said("group") == group.Name || reboots.Contains(one.Item.Id)))
+        foreach (var (i, e) in history.Index().Where(one => Matters(one.Item)))
         {
             switch (e.Kind)
             {
@@ -50,6 +50,14 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
         if (moves[0] is { From: null } first)
             moves[0] = first with { From = FormerOwner(group.Name, [.. history.Take(first.Begin)]) };
         return moves;
+
+        bool Matters(ClusterEvent e) => e.Kind switch
+        {
+            EventKind.AgentStarted => reboots.Contains(e.Id),
+            EventKind.OrderGiven or EventKind.GroupStarting or EventKind.GroupStarted or EventKind.GroupStopping
+                or EventKind.GroupRestarting or EventKind.GroupFailed => e.Said("group") == group.Name,
+            _ => false,
+        };
 
         Move After(int index, string? owner) => new(index + 1, history.Count, Started: null, owner, To: null);
     }

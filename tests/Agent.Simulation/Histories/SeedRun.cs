@@ -9,6 +9,9 @@ public static class SeedRun
     /// <param name="packets">And every packet.</param>
     public static Outcome Run(Plan plan, TextWriter? log = null, bool packets = false) => Play(plan, new Scenario(HistoryDraw.Draw(plan)), log, packets);
 
+    /// <param name="watch">Gets the cluster before anything happens to it.</param>
+    public static Outcome Watched(Plan plan, Action<Cluster> watch) => Play(plan, new Scenario(HistoryDraw.Draw(plan)) { Watch = watch });
+
     /// <summary>What went wrong with a seed; null: nothing.</summary>
     internal static string? Failure(ulong seed) => Run(new Plan(seed)).Failure;
 

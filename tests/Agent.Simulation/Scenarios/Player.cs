@@ -22,9 +22,6 @@ public sealed class Player
 
     public Cluster Cluster => _stage.Cluster;
 
-    /// <summary>The history that a seed tells.</summary>
-    public static Player OfSeed(ulong seed) => new(Histories.HistoryDraw.Draw(new(seed)));
-
     public void Do(string action)
     {
         if (Scenarios.Actions.Do(_stage, action) is null)

@@ -29,6 +29,9 @@ internal sealed partial class Scenario
     /// <value>The cluster as it was left; null: the declarations were not understood.</value>
     public Stage? Stage { get; private set; }
 
+    /// <value>Gets the cluster before anything happens to it.</value>
+    public Action<Cluster>? Watch { get; init; }
+
     /// <value>The last line was an expectation.</value>
     public bool Expected { get; private set; }
 
@@ -58,7 +61,13 @@ internal sealed partial class Scenario
             {
                 if (stage is null && declared.Take(line))
                     continue;
-                Stage = stage ??= new Stage(declared, log, trace, packets);
+                if (stage is null)
+                {
+                    stage = new Stage(declared, log, trace, packets);
+                    Stage = stage;
+                    Watch?.Invoke(stage.Cluster);
+                }
+
                 Expected = line.StartsWith("expect ", StringComparison.Ordinal);
                 if (Expected ? !Expectations.Check(stage, line["expect ".Length..]) : !Act(stage, log, line))
                     throw new FormatException("nobody knows this sentence");

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Simulation;
+using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Failovers;
@@ -9,6 +10,7 @@ internal sealed class GroupClient
     private readonly Cluster _cluster;
     private readonly List<IpResource> _vips;
     private readonly List<string> _programs;
+    private readonly Kernel _kernel;
     private readonly int _revisions;
     private long _backAt;
 
@@ -19,6 +21,7 @@ internal sealed class GroupClient
         _vips = [.. group.Resources.OfType<IpResource>()];
         _programs = [.. group.Resources.Where(r => !r.EndsWithLease).Select(r => r.Identity).Where(owner.Kernel.Services.Contains)];
         _revisions = cluster.Revisions.Count;
+        _kernel = owner.Kernel;
         Group = group;
         Owner = owner;
         Ask();
@@ -78,7 +81,7 @@ internal sealed class GroupClient
         if (IsServed || !wasServed)
             return;
         LostAt = now;
-        WasPowerLoss = !Owner.Powered;
+        WasPowerLoss = !Owner.Powered || Owner.Kernel != _kernel;
     }
 
     private bool IsEdited(ClusterTopology revision) => revision.Nodes.All(node => node.Name != Owner.Name)

@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterPortal.Agent.Simulation.Scenarios;
 using ClusterPortal.Server.Tests.Manual;
 using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;
@@ -25,7 +24,7 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
     [Fact]
     public void One_cut_link_is_no_failover()
     {
-        var history = new WatchedHistory(new(Trio + "cut host1 from host3\nafter 30 s"));
+        var history = WatchedHistory.Of(Trio + "cut host1 from host3\nafter 30 s");
 
         Assert.Empty(history.FalseAlarms);
         Assert.Empty(history.Moves);
@@ -36,7 +35,7 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
     [InlineData("power off host1", OrderCause.NodeLost, 3_000)]
     public void An_earlier_cut_is_no_part_of_the_downtime(string fault, string cause, int mostMs)
     {
-        var history = new WatchedHistory(new(Trio + $"cut host1 from host3\nafter 30 s\n{fault}\nafter 10 s"));
+        var history = WatchedHistory.Of(Trio + $"cut host1 from host3\nafter 30 s\n{fault}\nafter 10 s");
 
         var move = Assert.Single(history.Moves);
         Assert.Equal((Agreement.WithinKeepalive, cause), (move.Agreement, move.Record!.Cause));
@@ -49,23 +48,24 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
     {
         var folder = Path.Combine(ManualPage.Root, "tests/Agent.Core.Tests/Scenarios");
         var files = Directory.GetFiles(folder, "*.txt", SearchOption.AllDirectories);
-        AssertAgreement(files.Select(file => (Path.GetRelativePath(folder, file), new Player(File.ReadAllText(file)))), leastShare: 0.8);
+        AssertAgreement(files.Select(file => (Path.GetFileName(file), WatchedHistory.Of(File.ReadAllText(file)))), leastShare: 0.8);
     }
 
     [Fact]
     [Trait("Suite", "extended")]
     public void The_record_agrees_with_the_client_in_random_histories() =>
-        AssertAgreement(Enumerable.Range(1, Seeds).Select(seed => ($"seed {seed}", Player.OfSeed((ulong)seed))), leastShare: 0.7);
+        AssertAgreement(Enumerable.Range(1, Seeds).Select(seed => ($"seed {seed}", WatchedHistory.OfSeed(seed))), leastShare: 0.7);
 
     /// <summary>Each record is within one keepalive, or the simulator shows one of the known limits.</summary>
-    private void AssertAgreement(IEnumerable<(string Name, Player Player)> histories, double leastShare)
+    private void AssertAgreement(IEnumerable<(string Name, WatchedHistory History)> histories, double leastShare)
     {
         var agreements = new List<Agreement>();
         var wrong = new List<string>();
         var withdrawn = 0;
-        foreach (var (name, player) in histories)
+        foreach (var (name, history) in histories)
         {
-            var history = new WatchedHistory(player);
+            if (history.Failure is not null)
+                wrong.Add($"{name}: {history.Failure}");
             agreements.AddRange(history.Moves.Select(move => move.Agreement));
             withdrawn += history.WithdrawnOrders;
             wrong.AddRange(history.Moves.Where(move => move.Agreement == Agreement.Wrong).Select(move => $"{name}: {move.Details}"));

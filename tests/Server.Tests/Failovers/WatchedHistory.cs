@@ -1,10 +1,10 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Simulation;
+using ClusterPortal.Agent.Simulation.Histories;
 using ClusterPortal.Agent.Simulation.Scenarios;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Failovers;
 
@@ -22,19 +22,11 @@ internal sealed class WatchedHistory
     private readonly Dictionary<string, long> _alarms = new(StringComparer.Ordinal);
     private bool _hasNews;
 
-    public WatchedHistory(Player player)
+    private WatchedHistory(Cluster cluster)
     {
-        _cluster = player.Cluster;
+        _cluster = cluster;
         _cluster.Listener = Hear;
         Ask();
-        foreach (var action in player.Actions)
-        {
-            player.Do(action);
-            AskClients();
-        }
-
-        _cluster.Run(TimeSpan.FromMilliseconds(2 * _cluster.Topology.Timing.DeadtimeMs));
-        _alarms.Keys.ToList().ForEach(EndAlarm);
     }
 
     public List<ComparedMove> Moves { get; } = [];
@@ -44,6 +36,31 @@ internal sealed class WatchedHistory
 
     /// <value>Failovers that were shown without an order to start, although the owner did not stop and served throughout.</value>
     public List<string> FalseAlarms { get; } = [];
+
+    /// <value>The invariant that a random history broke, if any.</value>
+    public string? Failure { get; private set; }
+
+    public static WatchedHistory Of(string scenario)
+    {
+        var player = new Player(scenario);
+        var history = new WatchedHistory(player.Cluster);
+        foreach (var action in player.Actions)
+            player.Do(action);
+        player.Cluster.Run(TimeSpan.FromMilliseconds(2 * player.Cluster.Topology.Timing.DeadtimeMs));
+        history.EndAlarms();
+        return history;
+    }
+
+    public static WatchedHistory OfSeed(int seed)
+    {
+        WatchedHistory? history = null;
+        var outcome = SeedRun.Watched(new((ulong)seed), cluster => history = new(cluster));
+        history!.Failure = outcome.Failure;
+        history.EndAlarms();
+        return history;
+    }
+
+    private void EndAlarms() => _alarms.Keys.ToList().ForEach(EndAlarm);
 
     private void Ask()
     {
