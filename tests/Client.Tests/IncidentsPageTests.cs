@@ -42,6 +42,7 @@ public sealed class IncidentsPageTests : Circuit
     }
 
     [Theory]
+    [InlineData("First day", "")]
     [InlineData("First day", "0001-01-01")]
     [InlineData("Last day", "9999-12-31")]
     [InlineData("Last day", "2026-11-01")]

@@ -26,7 +26,7 @@ public sealed class OtherPageTests : Circuit
     public void Standby_states_what_leaves_and_asks_the_agent()
     {
         var page = Render<NodePage>(p => p.Add(n => n.Cluster, "web-pair").Add(n => n.Node, "lvs-master"));
-        page.Find("header button").Click();
+        page.Find("header button[title*=' standby ']").Click();
         Assert.Contains("lvs-master gives up 192.168.2.254", page.Find("dialog").TextContent);
         page.Find("dialog button.primary").Click();
         Assert.Equal(["start standby web-pair lvs-master"], Portal.Calls);
@@ -69,11 +69,11 @@ public sealed class OtherPageTests : Circuit
     [Fact]
     public void Old_counters_are_not_shown_as_if_they_were_new()
     {
-        var page = Render<Map>(p => p.Add(s => s.Cluster, "web-pair"));
+        var page = Visit("services/http");
         Assert.Contains("1\u202f204", page.Markup);
         Clock.Advance(TimeSpan.FromSeconds(9));
         page.WaitForAssertion(() => Assert.DoesNotContain("1\u202f204", page.Markup));
-        Assert.Contains("stale", page.Find("#services table").ClassName);
+        Assert.Contains("stale", page.Find("table").ClassName);
     }
 
     [Fact]
@@ -192,8 +192,8 @@ public sealed class OtherPageTests : Circuit
     [Fact]
     public void A_node_is_added_by_name_and_address()
     {
-        var page = Render<Map>(p => p.Add(n => n.Cluster, "web-pair"));
-        page.FindAll("button").Single(b => b.TextContent == "Add a node…").Click();
+        var page = Visit("nodes");
+        page.FindAll("button").Single(b => b.TextContent.Trim() == "Add a node…").Click();
         var fields = page.FindAll("dialog input");
         fields[0].Input("web3");
         page.FindAll("dialog input")[1].Input("192.168.2.249");
@@ -225,7 +225,7 @@ public sealed class OtherPageTests : Circuit
     {
         Use(culture);
         var menu = Render<NavMenu>(p => p.Add(n => n.Place, Place.Of("clusters/web-pair/map")).Add(n => n.Clusters, ["web-pair"]).Add(n => n.User, Portal.User));
-        Assert.Contains(link, menu.FindAll(".foot a").Select(a => a.GetAttribute("href")));
+        Assert.Contains(link, menu.FindAll("#account a").Select(a => a.GetAttribute("href")));
         Assert.Equal("clusters/web-pair/map", menu.Find("[aria-current=page]").GetAttribute("href"));
         Assert.Equal("account/sign-out", menu.Find("form").GetAttribute("action"));
         Assert.NotEmpty(menu.FindAll("form input[type=hidden]"));
@@ -238,8 +238,8 @@ public sealed class OtherPageTests : Circuit
         var menu = Render<NavMenu>(p => p.Add(n => n.Place, place).Add(n => n.User, Portal.User).Add(n => n.AlertCount, 2));
         var tabs = Render<PageTabs>(p => p.Add(t => t.Place, place)).FindAll("a[href*='?at=']");
 
-        Assert.Equal("Clusters, Alerts (2), Status, History, Configuration, What if, Administration, Manual, REST API",
-            string.Join(", ", menu.FindAll("nav a:not([hidden])").Select(a => a.TextContent)));
+        Assert.Equal("Clusters, Alerts2, Status, Services, Nodes, History, What if, Configuration, Administration, Manual, REST API",
+            string.Join(", ", menu.FindAll("nav a.entry").Select(a => a.TextContent)));
         Assert.Equal("Configuration", menu.Find("[aria-current]").TextContent);
         Assert.Equal("Topology Settings Alerting Revisions", string.Join(' ', tabs.Select(a => a.TextContent)));
     }
@@ -249,7 +249,7 @@ public sealed class OtherPageTests : Circuit
     {
         var menu = Render<NavMenu>(p => p.Add(n => n.Place, Place.Of("clusters/web-pair/map")).Add(n => n.User, Portal.User));
         var letters = menu.FindAll("[data-key]").Select(a => a.GetAttribute("data-key")).ToList();
-        Assert.Equal(16, letters.Count);
+        Assert.Equal(20, letters.Count);
         Assert.Equal(letters.Count, letters.Distinct().Count());
     }
 

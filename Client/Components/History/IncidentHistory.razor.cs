@@ -15,8 +15,11 @@ public sealed partial class IncidentHistory
     private readonly HistoryFeed _feed = new();
     private RollbackDialog? _rollback;
     private RangeChoice _choice = RangeChoice.Month;
-    private DateOnly _first;
-    private DateOnly _last;
+
+    // A date field is empty while it is half typed. Without null, Blazor would overwrite it with the year 1.
+    private DateOnly? _first;
+    private DateOnly? _last;
+
     private string _subject = "";
     private IncidentKind _kind;
     private int _shortestMs = Thresholds[0];
@@ -32,7 +35,7 @@ public sealed partial class IncidentHistory
     [CascadingParameter]
     private DisplayZone Zone { get; set; } = DisplayZone.Utc;
 
-    private HistoryRange Range => new(_choice, Zone) { First = _first, Last = _last };
+    private HistoryRange Range => new(_choice, Zone) { First = _first ?? DateOnly.MinValue, Last = _last ?? DateOnly.MinValue };
 
     private IncidentFilter Filter => new() { Subject = _subject, At = Page.Past, Kind = _kind, ShortestMs = _shortestMs, Skip = _skip };
 
@@ -52,7 +55,7 @@ public sealed partial class IncidentHistory
         if (_choice != RangeChoice.Dates)
         {
             _last = Range.Today(Page.Now);
-            _first = _last.AddDays(-6);
+            _first = _last.Value.AddDays(-6);
         }
 
         return RendererInfo.IsInteractive ? ReadAsync() : Task.CompletedTask;

@@ -95,7 +95,6 @@ public sealed class MailServerTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [FoundFact(Exim.Path)]
-    [Trait("Suite", "extended")]
     public async Task A_second_portal_sends_through_the_server_that_was_tested_and_saved()
     {
         await using var exim = new Exim();
@@ -114,7 +113,6 @@ public sealed class MailServerTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [FoundFact(Exim.Path)]
-    [Trait("Suite", "extended")]
     public async Task The_settings_win()
     {
         await using var exim = new Exim();
