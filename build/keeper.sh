@@ -47,7 +47,7 @@ start_host() {
   if is_server "$1"; then
     start_web_server "$1"
     start_agent "$1"
-  elif [ "$1" = client ]; then
+  elif [ "$1" = client ] && [ -e "$data/nodes/client/enrolled" ]; then
     briefly supervise client probe "$agent_program" probe --state-dir "$data/nodes/client" \
       --target http://192.168.2.254/lvs_testpage.html --interval-ms 20
     start_api_client

@@ -91,15 +91,15 @@ public static class RemedyGuide
         ProblemCode.QuorumTwice or ProblemCode.AddressTwice or ProblemCode.GroupTwice =>
             $"To prevent it, add a third voter and choose the quorum policy \"majority\".",
         ProblemCode.NodeLost or ProblemCode.NodePartitioned or ProblemCode.PathDown =>
-            $"Details on the Status page shows which heartbeats are missing. Their default port is UDP 694.",
+            $"Details on the Nodes page shows which heartbeats are missing. Their default port is UDP 694.",
         ProblemCode.RevisionUnknown => $"This follows a restore from an older backup.",
-        ProblemCode.TableDrift => $"Details on the Status page lists the differences. The program is often keepalived or ldirectord.",
+        ProblemCode.TableDrift => $"Details on the Nodes page lists the differences. The program is often keepalived or ldirectord.",
         ProblemCode.GroupDown or ProblemCode.NoStandby =>
-            $"The Status page lists why each node cannot run the group, with a remedy for each.",
+            $"The Services page lists why each node cannot run the group, with a remedy for each.",
         ProblemCode.GroupBlocked =>
             $"To confirm, run \"clusterportal-agent confirm-fenced NODE\" on another node. A fence device or watchdog makes this "
             + $"automatic.",
-        ProblemCode.GroupFailed or ProblemCode.ConditionFailed => $"The Status page shows the last error.",
+        ProblemCode.GroupFailed or ProblemCode.ConditionFailed => $"The Services page shows the last error.",
         ProblemCode.ServerDown => $"The service's page shows the result of the last health check.",
         _ => null,
     };

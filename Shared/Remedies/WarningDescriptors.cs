@@ -29,7 +29,7 @@ public static class WarningDescriptors
             $"Restore its connection to the portal. The \"portal\" line of \"clusterportal-agent status\" says what prevents it."),
 
         // The portal's topology has the node, so revision-behind says whether this is a fault.
-        new(NodeWarning.NotInTopology, Info, WholeNode, $"Add it on the Status page, or stop its agent."),
+        new(NodeWarning.NotInTopology, Info, WholeNode, $"Add it on the Nodes page, or stop its agent."),
         new(NodeWarning.Dismissed, Warning, WholeNode,
             $"If the machine has left for good, uninstall its agent. Otherwise add the node to the topology if it is missing, and "
             + $"enrol it again."),

@@ -17,7 +17,7 @@ public sealed class CutOverPanelTests : Circuit
         Assert.Contains("ClusterPortal does not fail over", page.Markup);
         Assert.Contains("Running or enabled: keepalived", page.Markup);
         Assert.Contains("a weight differs", page.Markup);
-        Assert.Equal(2 * healthy.Nodes.Count, page.FindAll("td .state.warn").Count(state => state.TextContent == "observing"));
+        Assert.Equal(healthy.Nodes.Count, Visit("nodes").FindAll("td .pill.warn").Count(state => state.TextContent == "observing"));
 
         page.FindAll("button").Single(b => b.TextContent == "Read the configuration").Click();
         Assert.True(Assert.Single(Portal.Collections).DryRun);

@@ -65,7 +65,7 @@ public sealed class PathPictureTests : Circuit
         var page = Visit();
 
         Assert.Equal("n7", page.Find(".path .nodes a").TextContent);
-        Assert.Equal("10.1.0.42:80", page.Find(".path .servers a").TextContent);
+        Assert.Equal("10.1.0.42", page.Find(".path .servers a").TextContent);
         Assert.Equal(["13 more", "194 more"], page.FindAll(".path .rest").Select(link => link.TextContent));
         Assert.Equal("clusters/web-pair/services/http", page.Find(".servers .rest").GetAttribute("href"));
     }

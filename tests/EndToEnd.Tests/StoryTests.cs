@@ -61,7 +61,7 @@ public sealed class StoryTests(Demonstration demonstration)
         await page.GetByRole(AriaRole.Button, new() { Name = "Move to lvs-backup…" }).ClickAsync();
         await page.Locator("dialog[open]").GetByRole(AriaRole.Button, new() { Name = "Cancel" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Heartbeats", Exact = true }).ClickAsync();
-        await Assertions.Expect(page.Locator("svg.map")).ToContainTextAsync("coordinator lvs-master");
+        await Assertions.Expect(page.Locator("svg.map .node:has-text('lvs-master')")).ToContainTextAsync("coordinator");
         await page.GetByRole(AriaRole.Button, new() { Name = "Table", Exact = true }).ClickAsync();
         foreach (var node in new[] { "lvs-master", "lvs-backup", "web1", "web2" })
             await Assertions.Expect(page.GetByRole(AriaRole.Rowheader, new() { Name = node }).First).ToBeVisibleAsync();

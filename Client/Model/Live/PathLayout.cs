@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ClusterPortal.Client.Model.Services;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Live;
 
@@ -38,7 +39,7 @@ public sealed class PathLayout
         var besideNodes = (HeightOf(nodes.Boxes) - Gap - (int)BoxSize.TwoLines) / 2;
         Add(new("clients", new("Path_Clients"), nodeBoxes.Clients(), "services") { Top = Math.Max(0, besideNodes) });
         Add(nodes);
-        var heading = services.Count > 0 ? "Nav_Services" : "Path_Resources";
+        var heading = HeadingBehindNodes(status.Topology);
         Add(Fit(new("services", new(heading), [.. services, .. resources], "services")));
     }
 
@@ -49,6 +50,14 @@ public sealed class PathLayout
         var layout = Placed.Of(status, now);
         return layout._byService.GetOrAdd(service, layout.WithServersOf);
     }
+
+    private static string HeadingBehindNodes(ClusterTopology topology) => topology switch
+    {
+        { VirtualServices.Count: > 0 } => "Nav_Services",
+        _ when topology.Groups.SelectMany(group => group.Resources).All(resource => resource is VmResource) => "Path_Machines",
+        { Groups: [{ OnEveryMember: false }] } => "Path_Resources",
+        _ => "Group_Resources",
+    };
 
     private static int HeightOf(IEnumerable<PathBox> boxes) => boxes.Sum(box => (int)box.Size + Gap);
 

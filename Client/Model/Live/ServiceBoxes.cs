@@ -28,7 +28,8 @@ internal sealed class ServiceBoxes(ClusterStatus status, DateTimeOffset now)
         PathBox Server(ServerRow server, RealServer entry)
         {
             var state = StateOf(server, hasDirector, lost.Contains(hosts.Of(entry) ?? ""));
-            return new(server.Remote, Phrase.Name(server.Title), state, BoxSize.OneLine)
+            var address = entry.Port == 0 || entry.Port == declared.Port ? entry.Address : server.Remote;
+            return new(server.Remote, Phrase.Name(server.Name ?? address), state, BoxSize.OneLine)
             {
                 Section = "services/" + Uri.EscapeDataString(declared.Name),
                 Subject = new PathServer(declared.Name, server, service.ShareOf(server)),
