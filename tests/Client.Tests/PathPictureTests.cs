@@ -32,6 +32,10 @@ public sealed class PathPictureTests : Circuit
     }
 
     [Fact]
+    public void One_dead_service_among_many_fails_only_some_clients() =>
+        Assert.Equal("Level_Partial", Columns(SamplesLarge.Status("shops"))[0].Boxes[0].State.Text.Key);
+
+    [Fact]
     public void A_plain_pair_has_no_column_of_services() =>
         Assert.Equal(["clients", "nodes"], Columns(SamplesShapes.Pair()).Select(column => column.Kind));
 

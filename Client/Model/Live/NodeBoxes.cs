@@ -37,7 +37,7 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
         var title = hasTraffic ? new Phrase("Path_Rate", ("n", Ages.Short((ulong)rate))) : new("Path_Clients");
         var unheld = wanted.SelectMany(group => group.Addresses).Where(vip => !_view.HoldersOf(vip).Any());
         var knowsHolders = GroupRows.SeesAll(_view) && _view.Verdict.Word != ProblemCode.Observing;
-        var state = new BoxState(Grades.Of(level), "Level_" + level);
+        var state = new BoxState(Grades.Of(level), level == ServiceLevel.EstimatedDown ? "Level_Down" : "Level_" + level);
         return [new(ClientsKey, title, state, BoxSize.TwoLines) { Icon = "globe", Vips = knowsHolders ? [.. unheld] : [] }];
     }
 
@@ -57,7 +57,9 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
     private ServiceLevel LevelOf(List<GroupView> groups)
     {
         var levels = groups.Select(group => _view.Levels.Now(group.Name)).DefaultIfEmpty(ServiceLevel.Unmeasured).ToList();
-        var isMixed = levels.Min() < ServiceLevel.Partial && levels.Max() >= ServiceLevel.Reachable;
+        var hasLiveService = services.Exists(service => service is { Grade: not "bad", Rate: > 0 });
+        var lacksOnlySome = hasLiveService && services.Exists(service => service.Grade == "bad");
+        var isMixed = levels.Min() < ServiceLevel.Partial && (lacksOnlySome || levels.Max() >= ServiceLevel.Reachable);
         return isMixed ? ServiceLevel.Partial : levels.Min();
     }
 

@@ -157,7 +157,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }} would not survive the loss of one node or path"
-          description: The Status page names the failure and the remedy.
+          description: The What if page names the failure and the remedy.
 
       - alert: ClusterPortalFencingFailed
         expr: max by (cluster, node) (increase(clusterportal_fencings_total{result="failed"}[10m])) > 0
