@@ -98,10 +98,14 @@ public sealed class FailoverRecordTests : Circuit
     {
         var failed = new CheckReport { Service = "http", RealServer = "192.168.2.252:80", State = CheckState.Down };
         var passed = failed with { RealServer = "192.168.2.253:80", State = CheckState.Up };
+        var status = Balancing();
+        var service = status.Topology.VirtualServices[0];
+        service = service with { RealServers = [.. service.RealServers.Select(one => one with { Name = "web" + one.Address[^3..] })] };
+        status = status with { Topology = status.Topology with { VirtualServices = [service] } };
 
-        var headline = HeadlineOf(Balancing().With("lvs-master", report => report with { Checks = [failed, passed] }));
+        var headline = HeadlineOf(status.With("lvs-master", report => report with { Checks = [failed, passed] }));
 
-        Assert.StartsWith("Real server web1 fails", headline.Text, StringComparison.Ordinal);
+        Assert.StartsWith("Real server web252 fails", headline.Text, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -181,8 +181,10 @@ public sealed class FailoverStoriesTests
         Assert.DoesNotContain(Tell(10_100), s => !s.Finished);
         Say("lb2", 10_500, EventKind.HeartbeatMissed, ("peer", "lb1"), ("count", "2"));
         Say("lb2", 11_250, EventKind.NodeDead, ("peer", "lb1"));
+        Say("lb2", 11_250, EventKind.PathDown, ("peer", "lb1"));
         Assert.DoesNotContain(Tell(11_251), s => !s.Finished); // the other two may still renew its lease
         Say("web1", 11_252, EventKind.NodeDead, ("peer", "lb1"));
+        Say("web1", 11_252, EventKind.PathDown, ("peer", "lb1"));
         var story = Assert.Single(Tell(11_260), s => !s.Finished);
         Assert.Equal(("node-dead", "lb1", null), (story.Cause, story.From, story.To));
         Assert.Equal(["detect"], Assert.Single(Tell(11_300), s => !s.Finished).Phases.Select(p => p.Phase));

@@ -129,16 +129,16 @@ internal sealed class Departure
         };
     }
 
-    private IEnumerable<ClusterEvent> AboutOwner(Move move, ClusterTopology topology)
+    private List<ClusterEvent> AboutOwner(Move move, ClusterTopology topology)
     {
         // The members stop sending to a removed node before it learns of its removal, so it declares them dead.
-        var said = Events.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp or EventKind.HeartbeatMissed)
+        var said = Events.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp or EventKind.HeartbeatMissed or EventKind.PathDown)
             .Where(e => _owner is not null && e.Said("peer") == _owner)
             .Where(e => e.Node == move.To || topology.Nodes.Any(node => node.Name == e.Node));
 
         // An owner that orders its own group's first start has rebooted, so its return does not end the outage.
         var hasForgotten = Events.Exists(e => IsOrder(e) && e.Node == _owner && e.Said("cause") == OrderCause.FirstStart);
-        return hasForgotten && (Stop ?? Reboot) is null ? said.Where(e => e.Kind != EventKind.NodeUp) : said;
+        return hasForgotten && (Stop ?? Reboot) is null ? [.. said.Where(e => e.Kind != EventKind.NodeUp)] : [.. said];
     }
 
     /// <summary>Ids rise as the portal stores events, so what the owner could deliver only after the takeover does not count.</summary>

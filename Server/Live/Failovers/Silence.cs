@@ -5,8 +5,8 @@ namespace ClusterPortal.Server.Live.Failovers;
 
 /// <summary>The time from which no peer heard a group's owner any more. One peer that lost it earlier does not date it.</summary>
 /// <param name="FirstSign">The first missed heartbeat of this silence.</param>
-/// <param name="Deaths">The verdict of each peer that has declared the owner dead, oldest first.</param>
-internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEvent> Deaths)
+/// <param name="Expiries">Of each peer that takes the owner for dead, its word that it heard nothing for a whole lease.</param>
+internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEvent> Expiries)
 {
     /// <value>The owner's last heartbeat, as <see cref="NodeEvent.Order"/>.</value>
     public long Since => HeardAt(FirstSign);
@@ -14,7 +14,7 @@ internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEven
     /// <summary>Null if no peer takes the owner for dead.</summary>
     /// <param name="aboutOwner">What the peers said about the owner.</param>
     /// <param name="until">When the owner gave the group up or restarted. Its later heartbeats say nothing about the group.</param>
-    public static Silence? Of(IEnumerable<ClusterEvent> aboutOwner, long until, Timing timing)
+    public static Silence? Of(IReadOnlyList<ClusterEvent> aboutOwner, long until, Timing timing)
     {
         var signs = new List<ClusterEvent>();
         foreach (var e in aboutOwner.Where(e => HeardAt(e) < until))
@@ -30,22 +30,25 @@ internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEven
             return null;
 
         // The peers receive one heartbeat at slightly different times.
-        var lastHeartbeat = signs.Max(HeardAt) - (timing.KeepaliveMs * 1_000L / 2);
-        return new(signs.First(e => HeardAt(e) >= lastHeartbeat), deaths);
+        var tolerance = timing.KeepaliveMs * 1_000L / 2;
+        var lastHeartbeat = signs.Max(HeardAt) - tolerance;
+        var expiries = aboutOwner.Where(e => e.Kind == EventKind.PathDown
+            && deaths.Exists(death => death.Node == e.Node && HeardAt(e) >= HeardAt(death) - tolerance));
+        return new(signs.First(e => HeardAt(e) >= lastHeartbeat), [.. expiries]);
     }
 
-    /// <summary>The verdict after which too few voters are left to renew the owner's lease, if there is one.</summary>
+    /// <summary>The event after which too few voters are left to renew the owner's lease, if there is one.</summary>
     public ClusterEvent? LeaseRefusal(ClusterTopology topology)
     {
         if (topology.Quorum.Policy is QuorumPolicy.TwoNode or QuorumPolicy.Ping)
             return null;
         var left = topology.Nodes.ToList();
         var total = left.Sum(node => node.Votes);
-        foreach (var death in Deaths)
+        foreach (var expiry in Expiries)
         {
-            left.RemoveAll(node => node.Name == death.Node);
+            left.RemoveAll(node => node.Name == expiry.Node);
             if (left.Sum(node => node.Votes) * 2 <= total)
-                return death;
+                return expiry;
         }
 
         return null;

@@ -26,6 +26,9 @@ internal enum Agreement
     /// <summary>Too short: a link, address or program failed before the agent noticed.</summary>
     NoticedLate,
 
+    /// <summary>Too short: the machine rebooted within the deadtime, which looks like a restart of its agent.</summary>
+    QuickReboot,
+
     /// <summary>A revision changed what the client was using.</summary>
     Edited,
 

@@ -15,6 +15,7 @@ internal sealed class ComparedMove
     private readonly bool _wasWitnessed;
     private readonly double _endMs;
     private readonly double _keepaliveMs;
+    private readonly double _deadtimeMs;
 
     /// <param name="record">Null if the start is not recorded as a move, which books no downtime.</param>
     /// <param name="events">From the group's previous start to this one.</param>
@@ -23,6 +24,7 @@ internal sealed class ComparedMove
         Record = record;
         _client = client;
         _keepaliveMs = timing.KeepaliveMs;
+        _deadtimeMs = timing.DeadtimeMs;
         _endMs = events[^1].Order / 1_000.0;
         _stop = Reboots.Among(events.Where(IsOwners)).FirstOrDefault() is { } reboot
             ? events.Find(e => IsStop(e) && e.Id < reboot.Id)
@@ -100,6 +102,8 @@ internal sealed class ComparedMove
             return Agreement.AgentOnly;
         if (_client.WasPowerLoss && WasHardToHear)
             return Agreement.UnheardBefore;
+        if (_client.WasPowerLoss && ClientMs - Record?.DowntimeMs < _deadtimeMs && !_wasWitnessed)
+            return Agreement.QuickReboot;
         var isBeforeStop = _stop is null || lostMs < _stop.Order / 1_000.0;
         return isBeforeStop && !_client.WasPowerLoss && !_client.WasEdited ? Agreement.NoticedLate : Agreement.Wrong;
     }

@@ -12,6 +12,7 @@ internal sealed class GroupClient
     private readonly List<string> _programs;
     private readonly Kernel _kernel;
     private readonly int _revisions;
+    private long _answeredAt;
     private long _backAt;
 
     /// <summary>Begins to use what has just started on the owner.</summary>
@@ -35,7 +36,7 @@ internal sealed class GroupClient
 
     public bool NeedsAnything => _vips.Count + _programs.Count > 0;
 
-    /// <value>When the last gap began.</value>
+    /// <value>When the last gap began. Like a probe's, it runs from the previous answer.</value>
     public long LostAt { get; private set; }
 
     /// <value>When the owner last answered although its agent was dead or hung.</value>
@@ -78,9 +79,11 @@ internal sealed class GroupClient
             OtherServedAt = Math.Min(OtherServedAt, now);
         if (IsServed && !wasServed)
             _backAt = now;
+        if (IsServed)
+            _answeredAt = now;
         if (IsServed || !wasServed)
             return;
-        LostAt = now;
+        LostAt = _answeredAt;
         WasPowerLoss = !Owner.Powered || Owner.Kernel != _kernel;
     }
 

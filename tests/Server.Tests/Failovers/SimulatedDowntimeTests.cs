@@ -53,8 +53,11 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Suite", "extended")]
-    public void The_record_agrees_with_the_client_in_random_histories() =>
-        AssertAgreement(Enumerable.Range(1, Seeds).Select(seed => ($"seed {seed}", WatchedHistory.OfSeed(seed))), leastShare: 0.7);
+    public void The_record_agrees_with_the_client_in_random_histories()
+    {
+        var seeds = Enumerable.Range(1, Seeds).AsParallel().WithMergeOptions(ParallelMergeOptions.NotBuffered);
+        AssertAgreement(seeds.Select(seed => ($"seed {seed}", WatchedHistory.OfSeed(seed))), leastShare: 0.7);
+    }
 
     /// <summary>Each record is within one keepalive, or the simulator shows one of the known limits.</summary>
     private void AssertAgreement(IEnumerable<(string Name, WatchedHistory History)> histories, double leastShare)

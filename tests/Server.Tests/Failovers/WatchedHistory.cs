@@ -11,7 +11,7 @@ namespace ClusterPortal.Server.Tests.Failovers;
 /// <summary>Plays a scenario with a client for each group, and with a portal that hears every running agent and has no probe.</summary>
 internal sealed class WatchedHistory
 {
-    private const int RequestsPerKeepalive = 10;
+    private const int RequestsPerKeepalive = 5;
 
     private readonly Cluster _cluster;
     private readonly List<ClusterEvent> _events = [];
@@ -93,7 +93,8 @@ internal sealed class WatchedHistory
 
     private void Hear(string node, EmitEvent said)
     {
-        NoteAgent(_cluster[node]);
+        foreach (var machine in _cluster.Machines)
+            NoteAgent(machine);
         Store(node, said.Kind, said.Data);
         _hasNews |= said.Kind is EventKind.NodeDead or EventKind.NodeUp or EventKind.OrderGiven or EventKind.LeaseLost
             || said.Data.GetValueOrDefault("count") == "2";
@@ -140,7 +141,9 @@ internal sealed class WatchedHistory
     private void EndAlarm(string group)
     {
         var (client, startedAt) = _tenures[group];
-        if (!_alarms.Remove(group, out var since) || !client.IsServed || client.LostAt >= since)
+        if (!_alarms.Remove(group, out var since))
+            return;
+        if (!client.IsServed || client.LostAt >= since || client.OtherServedAt <= since)
             return;
         var events = _events[startedAt..];
         if (events.Exists(e => e.Kind is EventKind.GroupStopping or EventKind.GroupRestarting && e.Said("group") == group))
