@@ -17,7 +17,7 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
 
         """;
 
-    /// <summary>PORTAL_CASES=40 plays 1,000.</summary>
+    /// <summary>PORTAL_CASES multiplies them. The seeds 26, 30, 48, 73 and 112 are known to fail.</summary>
     private static readonly int Seeds =
         25 * int.Parse(Environment.GetEnvironmentVariable("PORTAL_CASES") ?? "1", CultureInfo.InvariantCulture);
 
