@@ -81,7 +81,7 @@ stop_web_server() {
   web_supervisors[$1]=
 }
 
-# The probe asks only the service http. These few requests a second give the service api some traffic too.
+# The probe's steady requests go to the service http. These few requests a second give the service api some traffic too.
 start_api_client() {
   supervise client api sh -c \
     'while sleep 1; do curl -s -m 1 --fail-early --noproxy "*" "http://192.168.2.254:8080/?[1-9]"; done >/dev/null'

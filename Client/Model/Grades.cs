@@ -54,6 +54,16 @@ public static class Grades
         _ => "waiting",
     };
 
+    /// <summary>The grade of a bar; none for a period without data.</summary>
+    public static string Of(ServedTime time) => time switch
+    {
+        { OutageMs: >= 60_000 } => "bad",
+        { OutageMs: > 0 } => "warn",
+        (0, 0, 0) => "none",
+        _ when time.UnverifiedMs > time.ServedMs => "unknown",
+        _ => "good",
+    };
+
     public static string Key(CopyView copy) => copy.State switch
     {
         "replicating" => "Copies_Replicating",

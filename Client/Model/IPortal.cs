@@ -88,10 +88,6 @@ public interface IPortal
     Task<Answer<ConnectionList>> Connections(
         string cluster, string service, ConnectionFilter filter, CancellationToken cancellationToken = default);
 
-    /// <summary>What clients got from these groups and services until a moment (null: now).</summary>
-    Task<Answer<ClusterAvailability>> Availability(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> subjects,
-        DateTimeOffset? at, CancellationToken cancellationToken = default);
-
     Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default);
 
     Task<Answer<IncidentSelection>> FindIncidents(

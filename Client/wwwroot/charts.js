@@ -116,7 +116,7 @@ function options(element, chart) {
     cursor: { y: false, drag: { x: false } },
     scales: { x: { range: [start, end] }, y: { range: (_, __, most) => [0, most > 0 ? most * 1.1 : 1] } },
     axes: [
-      { ...axis, size: 24, space: 90, incrs: TICKS, grid: { show: false }, values: (_, ticks) => ticks.map(seconds => tick(time(seconds))) },
+      { ...axis, size: 24, space: 90, incrs: TICKS, grid: { show: false }, values: (_, ticks) => ticks.map(time).map(tick) },
       { ...axis, size: 52, values: (_, ticks) => ticks.map(number) },
     ],
     series: [

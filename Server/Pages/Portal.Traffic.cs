@@ -14,10 +14,6 @@ public sealed partial class Portal
         string cluster, string service, ConnectionFilter filter, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, _ => connectionLists.ReadAsync(cluster, service, filter, cancellationToken));
 
-    public Task<Answer<ClusterAvailability>> Availability(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> subjects,
-        DateTimeOffset? at, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Viewer, _ => availability.ReadAsync(cluster, subjects, limit: 0, at, cancellationToken));
-
     public Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Viewer, _ => incidents.ReadAsync(cluster, query, cancellationToken));
 

@@ -48,6 +48,7 @@ virtualServices:
     port: 8080
     scheduler: wrr
     quiescent: false
+    clientCheck: { type: negotiate, service: http, request: /lvs_testpage.html, receive: test Page, intervalMs: 1000, timeoutMs: 1000 }
     check:
       type: negotiate
       service: http

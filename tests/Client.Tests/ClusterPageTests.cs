@@ -110,6 +110,51 @@ public sealed class ClusterPageTests : Circuit
     }
 
     [Fact]
+    public void A_node_whose_vote_is_needed_is_not_taken_out_of_service()
+    {
+        TopologyPlan plan = new([new("/target", OperationRequest.Obstructed, "Its vote is needed.", "warning")], []);
+        Portal.ActionPlan = Task.FromResult(Answers.Ok(plan));
+
+        var page = Press(Visit("nodes"), "#nodes tbody tr:first-child", "Take out of service…");
+
+        Assert.True(page.Find(Primary).HasAttribute("disabled"));
+        Assert.Contains("could not be switched off", page.Find("dialog").TextContent);
+    }
+
+    [Theory]
+    [InlineData(GroupState.Stopped, "lvs-master is out of service and offline")]
+    [InlineData(GroupState.Started, "A node is lost")]
+    public void A_node_that_is_off_for_patching_is_no_fault_if_it_had_handed_over(GroupState last, string headline)
+    {
+        var topology = Samples.Topology();
+        var left = topology.Nodes[0] with { Standby = true, OutOfService = new() { Standby = true } };
+        Portal.Status = Samples.FailedOver().With(left.Name, report => report with { Groups = [new() { Group = "lvs", State = last }] });
+        Store(topology with { Nodes = [left, .. topology.Nodes.Skip(1)] });
+
+        Assert.Equal(headline, Visit().Find(".verdict strong").TextContent);
+    }
+
+    [Fact]
+    public void A_change_that_was_rolled_back_stays_on_the_page()
+    {
+        var earlier = Samples.Now.AddMinutes(-5);
+        ClusterOperation change = new() { Id = Guid.NewGuid(), Kind = OperationKind.Apply, Subject = "13", By = "li", StartedAt = earlier };
+        Portal.Status = Portal.Status with { Operations = [change with { EndedAt = earlier, State = OperationState.RolledBack }] };
+
+        Assert.Single(Visit().FindAll(".operation.warn"));
+    }
+
+    [Fact]
+    public void A_weight_that_the_scheduler_ignores_gets_a_warning()
+    {
+        var page = Press(Visit("services/http"), SecondServer, "Weight…");
+
+        page.Find("dialog input").Input("5");
+
+        Assert.StartsWith("The scheduler lc treats all weights", page.Find("dialog .notice").TextContent);
+    }
+
+    [Fact]
     public void A_harmless_action_that_is_refused_says_so_in_a_dialog()
     {
         Portal.Refusal = new PortalError("forbidden", "");

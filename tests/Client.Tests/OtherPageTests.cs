@@ -216,7 +216,7 @@ public sealed class OtherPageTests : Circuit
 
     [Fact]
     public void The_revisions_lead_to_each_document() =>
-        Assert.Contains("clusters/web-pair/revisions/12", Render<Revisions>(p => p.Add(r => r.Cluster, "web-pair")).Find(".revisions a").GetAttribute("href"));
+        Assert.Contains("clusters/web-pair/revisions/12", Visit("revisions").Find(".revisions a").GetAttribute("href"));
 
     [Theory]
     [InlineData("en", "culture/zh-Hans?returnTo=%2Fclusters%2Fweb-pair%2Fmap")]

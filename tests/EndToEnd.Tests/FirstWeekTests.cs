@@ -80,7 +80,8 @@ public sealed class FirstWeekTests : IAsyncLifetime, IDisposable
             var command = await Page.Locator($".enrol [data-node='{node}'] pre").TextContentAsync();
 
             // The demo's machines have no route to the portal, and reach it through a Unix socket instead.
-            var overSocket = command!.Replace(_demo.Address.OriginalString, $"unix:{_demo.Folder}/run/portal.sock", StringComparison.Ordinal);
+            var socket = $"unix:{_demo.Folder}/run/portal.sock";
+            var overSocket = command!.Replace(_demo.Address.OriginalString, socket, StringComparison.Ordinal);
             var script = $"PATH=$0/out/demo-agent:$PATH; mkdir -p \"$1\"; {overSocket} --state-dir \"$1\"";
             await Child.RunAsync(0, "sh", "-c", script, _demo.Repository, Path.Combine(_demo.Folder, "nodes", node));
         }
@@ -139,7 +140,7 @@ public sealed class FirstWeekTests : IAsyncLifetime, IDisposable
         await _demo.Lab.DemoAsync(CancellationToken.None, "kill", active);
         await _demo.AnswersComeFromAsync($"{Other(active)} web1 web2");
 
-        await Expect(Page.Locator("main > header .pill")).ToHaveTextAsync("unresponsive");
+        await Expect(Page.Locator("main > header .pill")).ToHaveTextAsync("out of service, offline");
         await _demo.Lab.DemoAsync(CancellationToken.None, "start", active);
         await Expect(Page.Locator("main > header .pill")).ToHaveTextAsync("out of service");
         await PressAsync("Return to service…");

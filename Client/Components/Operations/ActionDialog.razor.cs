@@ -27,7 +27,17 @@ public sealed partial class ActionDialog
     private string Verb => Kind is null ? "" : L.Say("Do_" + Kind, ("target", _request!.Target)).TrimEnd('…');
 
     /// <summary>Fencing is urgent and has a confirmation of its own, so it does not wait for the plan.</summary>
-    private bool Blocked => _advice?.Grade != Grade.Typed && (_isPlanning || _review?.MayProceed == false);
+    private bool Blocked => _advice?.Grade != Grade.Typed && (_isPlanning || MustStayOn || _review?.MayProceed == false);
+
+    /// <summary>Other actions may wait for their obstacle to end, but this one would stop halfway.</summary>
+    private bool MustStayOn => IsObstructed && Kind == OperationKind.OutOfService;
+
+    private string? BlockedWhy => this switch
+    {
+        { _isPlanning: true } => L.Say("Plan_Pending"),
+        { MustStayOn: true } => L.Say("Leave_Obstructed"),
+        _ => null,
+    };
 
     private bool IsObstructed => _review?.Plan.Problems.Any(problem => problem.Code == OperationRequest.Obstructed) == true;
 

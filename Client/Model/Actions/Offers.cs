@@ -18,7 +18,7 @@ internal static class Offers
         if (declared is not { OutOfService: not null, Standby: true })
             yield return new(OperationKind.OutOfService, Node: node.Name); // also to finish one that has only drained the node
         yield return new(declared?.Maintenance == true ? OperationKind.EndMaintenance : OperationKind.Maintenance, Node: node.Name);
-        if (NodeStanding.Of(status, node, now).Word != "silent")
+        if (NodeStanding.Of(status, node, now).Word is not ("silent" or "away"))
             yield break;
         if (status.Topology.FenceDevices.Any(device => device.Nodes.Contains(node.Name, StringComparer.Ordinal)))
             yield return new(OperationKind.Fence, Target: node.Name);

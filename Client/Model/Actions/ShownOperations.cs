@@ -6,10 +6,11 @@ namespace ClusterPortal.Client.Model.Actions;
 internal static class ShownOperations
 {
     private static readonly TimeSpan AfterTheirEnd = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan AfterARollback = TimeSpan.FromMinutes(15);
 
     public static IEnumerable<ClusterOperation> Of(ClusterStatus status, DateTimeOffset now) =>
         status.Operations.Where(operation => operation.EndedAt is null).Concat(JustEnded(status, now)).Concat(OfNodesOutOfService(status))
-            .DistinctBy(operation => operation.Id);
+            .Concat(RolledBack(status, now)).DistinctBy(operation => operation.Id);
 
     /// <summary>Whoever acts on a node must read the result before switching that node off.</summary>
     public static bool ShowsFindings(ClusterOperation operation) =>
@@ -19,6 +20,11 @@ internal static class ShownOperations
     private static IEnumerable<ClusterOperation> JustEnded(ClusterStatus status, DateTimeOffset now) => status.Operations
         .Where(operation => now - operation.EndedAt < AfterTheirEnd)
         .OrderByDescending(operation => operation.EndedAt).DistinctBy(operation => operation.State == OperationState.Done);
+
+    /// <summary>A user who has looked away must learn that the last change is not in force.</summary>
+    private static IEnumerable<ClusterOperation> RolledBack(ClusterStatus status, DateTimeOffset now) => status.Operations
+        .Where(operation => operation.Kind == OperationKind.Apply).OrderByDescending(operation => operation.StartedAt).Take(1)
+        .Where(operation => operation.State == OperationState.RolledBack && now - operation.EndedAt < AfterARollback);
 
     /// <summary>A drain takes minutes, and its user may look away. So the result stays until the node returns.</summary>
     private static IEnumerable<ClusterOperation> OfNodesOutOfService(ClusterStatus status) => status.Operations

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model.Map;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -40,6 +41,12 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         var (verdict, cause) = (view.Verdict, view.LeadingCause);
         if (IsInstalling(view))
             return new(verdict.Grade, words.Say("Headline_Installed", verdict.Data), words.Say("Headline_StartsItself"), cause, null);
+        if (IsOnlyPatching(view))
+        {
+            var title = words.Say("Headline_Away", ("node", cause!.Problem.Subject));
+            return new(verdict.Grade, title, $"{words.Say("Headline_AwayText")} {Clients(view, words)}", Cause: null, Move: null);
+        }
+
         var last = LastMove(view.Status.Failovers);
         if (last is not null && IsResult(view, last, cause) && !IsBefore(view, last, cause))
         {
@@ -60,6 +67,11 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
                 || cause?.Problem.Code is ProblemCode.AgentAway or ProblemCode.ServersUnreachable),
         };
     }
+
+    private static bool IsOnlyPatching(ClusterView view) =>
+        view is { Verdict.Grade: "warn", LeadingCause.Problem: { Code: ProblemCode.NodeLost } lost }
+        && NodeStanding.HasLeft(view.Status, lost.Subject)
+        && view.Problems.Count(problem => problem.Code == ProblemCode.NodeLost) == 1 && !view.Problems.Any(IsGrave);
 
     private static bool IsInstalling(ClusterView view) =>
         view.Verdict.Word == VerdictWord.WaitingForAgents && view.Problems.Any(problem => problem.Code == ProblemCode.WaitingForAgents);

@@ -37,7 +37,12 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
         var title = hasTraffic ? new Phrase("Path_Rate", ("n", Ages.Short((ulong)rate))) : new("Path_Clients");
         var unheld = wanted.SelectMany(group => group.Addresses).Where(vip => !_view.HoldersOf(vip).Any());
         var knowsHolders = GroupRows.SeesAll(_view) && _view.Verdict.Word != ProblemCode.Observing;
-        var state = new BoxState(Grades.Of(level), level == ServiceLevel.EstimatedDown ? "Level_Down" : "Level_" + level);
+        var state = new BoxState(Grades.Of(level), level switch
+        {
+            ServiceLevel.EstimatedDown => "Level_Down",
+            ServiceLevel.Unmeasured => "Served_unverified",
+            _ => "Level_" + level,
+        });
         return [new(ClientsKey, title, state, BoxSize.TwoLines) { Icon = "globe", Vips = knowsHolders ? [.. unheld] : [] }];
     }
 
@@ -74,7 +79,7 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
         var directed = services.Where(service => service.Sources.Any(source => source.Key == name));
         return new(name, Phrase.Name(name), state, groups.Count > 0 ? BoxSize.ThreeLines : BoxSize.TwoLines)
         {
-            Icon = state.Text.Key switch { "Node_silent" => "server-off", "Path_Member" => "scale", _ => "server" },
+            Icon = state.Text.Key switch { "Node_silent" or "Node_away" => "server-off", "Path_Member" => "scale", _ => "server" },
             IsActive = isActive,
             Section = "nodes/" + Uri.EscapeDataString(name),
             Subject = node,

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model.Actions;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -24,7 +25,7 @@ public sealed record SecondsMark(int Second, string Text)
             from operation in view.Status.Operations
             let second = Place(operation.StartedAt)
             where second >= 0
-            select new SecondsMark(second, words.Operation(operation));
+            select new SecondsMark(second, OperationTitle.Of(operation, view.Status, now, words));
 
         var marks = new List<SecondsMark>();
         foreach (var mark in moves.Concat(operations))

@@ -31,9 +31,9 @@ public sealed record Uptime(IReadOnlyList<UptimePeriod> Periods, ServedTime Tota
 
     public bool HasFailed { get; init; }
 
-    public bool IsMeasured => Total.ServedMs + Total.OutageMs > 0;
+    public bool IsMeasured => AvailabilityRow.PercentOf(Total) is not null;
 
-    public bool HasPercent => Total.ServedMs + Total.OutageMs >= LeastForPercentMs;
+    public bool HasPercent => IsMeasured && Total.ServedMs + Total.OutageMs >= LeastForPercentMs;
 
     public string Percent => (AvailabilityRow.PercentOf(Total) ?? 0).ToString("0.###", CultureInfo.InvariantCulture);
 

@@ -12,6 +12,7 @@ namespace ClusterPortal.Client.Model.Live;
 public sealed class Uptimes : IDisposable
 {
     private static readonly TimeSpan ReadEvery = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReadInOutage = TimeSpan.FromSeconds(3);
 
     private readonly MemoryCache _readings = new(new MemoryCacheOptions());
     private readonly Lock _gate = new();
@@ -29,7 +30,7 @@ public sealed class Uptimes : IDisposable
         {
             if (_readings.Get<Task<Uptime>>(question) is { } shared)
                 return shared;
-            return _readings.Set(question, ReadAsync(portal, status, range.Until(past ?? now), past), ReadEvery);
+            return _readings.Set(question, ReadAsync(portal, status, range.Until(past ?? now), past), down > 0 ? ReadInOutage : ReadEvery);
         }
     }
 

@@ -78,10 +78,6 @@ public sealed class FakePortal : IPortal
     public Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(TrafficSamples.AtRisk));
 
-    public Task<Answer<ClusterAvailability>> Availability(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> subjects,
-        DateTimeOffset? at, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Answers.Ok(SamplesServed.History(subjects, at ?? Now)));
-
     public Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(cluster == "fresh" ? new([], null, 0, 0) : SamplesServed.Incidents(query, query.At ?? Now)));
 

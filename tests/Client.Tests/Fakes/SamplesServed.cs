@@ -6,8 +6,6 @@ namespace ClusterPortal.Client.Tests.Fakes;
 /// <summary>Client tests and their history.</summary>
 public static class SamplesServed
 {
-    private const long HalfHour = 1_800_000;
-
     /// <summary>The same cluster, in which web1 gets answers from the first group's VIP and from the first service.</summary>
     public static ClusterStatus Observed(ClusterStatus status)
     {
@@ -23,14 +21,10 @@ public static class SamplesServed
         };
     }
 
-    /// <summary>An hour without data, an unverified one and a failover; for a service also twelve minutes without real servers.</summary>
-    public static ClusterAvailability History(IEnumerable<(SubjectKind Kind, string Name)> subjects, DateTimeOffset now) =>
-        new(now.AddDays(-ClusterAvailability.Days), now, [.. subjects.Select(subject => Of(subject.Kind, subject.Name, now))]);
-
     /// <summary>The sample's failover, a bad revision, earlier failovers, and one planned move.</summary>
     public static IncidentPage Incidents(IncidentQuery query, DateTimeOffset now)
     {
-        var causes = Of(SubjectKind.Service, "http", now).Outages.Select(outage => outage.Cause).ToList();
+        var causes = Causes();
         var story = Samples.Story();
         var failover = Ended(1, 312, causes[0]) with { StartedAt = story.StartedAt, Measured = true, FailoverId = story.Id };
         List<Incident> all = query.Planned == true ? [Ended(30, 5, causes[0] with { MoveCause = OrderCause.Failback })] :
@@ -50,21 +44,10 @@ public static class SamplesServed
             new(now.AddMinutes(-minutesAgo), cause) { EndedAt = now.AddMinutes(-minutesAgo).AddMilliseconds(ms), DowntimeMs = ms };
     }
 
-    private static ServiceAvailability Of(SubjectKind kind, string name, DateTimeOffset now)
+    private static OutageCause[] Causes()
     {
         var moved = Sentence.Text($"Group {"lvs"} moved from {"lvs-master"} to {"lvs-backup"}.");
-        var dead = Sentence.Text($"All real servers of {name} fail their health check, so its clients get no answer.");
-        List<Outage> outages =
-            [new(now.AddMinutes(-1), 412, Ongoing: false, new(OutageCause.Failover, moved) { MoveCause = OrderCause.NodeLost })];
-        if (kind == SubjectKind.Service)
-            outages.Add(new(now.AddHours(-7), 720_000, Ongoing: false, new(ProblemCode.ServiceDead, dead)));
-        var down = outages.ToDictionary(outage => (int)((outage.StartedAt - now.AddDays(-1)).TotalHours * 2), outage => outage.DurationMs);
-        var day = Enumerable.Range(0, ClusterAvailability.Slices).Select(i => i switch
-        {
-            8 or 9 => new ServedTime(0, 0, 0),
-            10 or 11 => new(0, 0, HalfHour),
-            _ => new(HalfHour - down.GetValueOrDefault(i), down.GetValueOrDefault(i), 0),
-        });
-        return new(kind, name, new((1_436 * HalfHour) - down.Values.Sum(), down.Values.Sum(), 2 * HalfHour), [.. day], down.Count, outages);
+        var dead = Sentence.Text($"All real servers of {"http"} fail their health check, so its clients get no answer.");
+        return [new(OutageCause.Failover, moved) { MoveCause = OrderCause.NodeLost }, new(ProblemCode.ServiceDead, dead)];
     }
 }

@@ -53,7 +53,8 @@ public static class SamplesShapes
     public static ClusterStatus Machines()
     {
         string[] names = ["mail", "wiki", "git", "build", "ldap"];
-        var groups = names.Select(name => new Group { Name = name, Resources = [new VmResource { Name = name, Config = $"/vm/{name}.xml" }] });
+        var groups = names.Select(name =>
+            new Group { Name = name, Resources = [new VmResource { Name = name, Config = $"/vm/{name}.xml" }] });
         return Running(["kvm1", "kvm2", "kvm3"], [.. groups]);
     }
 
