@@ -65,7 +65,8 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
     private bool Proceeds(ClusterView view)
     {
         var deadtime = TimeSpan.FromMilliseconds(view.Status.Topology.Timing.DeadtimeMs);
-        var late = view.Status.At - Since - (Cause is OrderCause.NodeLost or EventKind.QuorumLost || deadtime < Settling ? deadtime : Settling);
+        var waitsForLease = Cause is OrderCause.NodeLost or EventKind.QuorumLost;
+        var late = view.Status.At - Since - (waitsForLease || deadtime < Settling ? deadtime : Settling);
         return Since - view.Status.At < Settling && CouldHaveQuorum(view)
             && (late < Settling || (late < Longest && !view.Problems.Any(Blocks)));
     }
