@@ -58,7 +58,12 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         if (verdict.Grade == "good" && LosesRequests(view))
             return new("warn", words.Say("Headline_Failing"), $"{fact} {words.Say("Headline_NoCause")}", null, null) { MayPass = true };
         if (cause?.Problem.Code == ProblemCode.AgentAway && LosesRequests(view))
-            return new(verdict.Grade, words.Say("Headline_Failing"), words.Say("Headline_NoCause"), cause, null);
+        {
+            // An owner that has lost its power looks like this until its lease ends, so the remedy for its agent would mislead.
+            var title = words.Say("Headline_Silent", ("node", cause.Problem.Subject));
+            return new(verdict.Grade, title, words.Say("Headline_ProbeWaits"), Cause: null, Move: null);
+        }
+
         var isRelated = last is { Finished: false } || (now - last?.StartedAt < Recent && !IsBefore(view, last!, cause));
         return new(verdict.Grade, words.Title(verdict), $"{fact} {Clients(view, words)}".TrimEnd(), cause, isRelated ? last : null)
         {

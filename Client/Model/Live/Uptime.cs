@@ -23,7 +23,7 @@ public sealed record Uptime(IReadOnlyList<UptimePeriod> Periods, ServedTime Tota
 {
     public static readonly Uptime Unread = new([], new(0, 0, 0));
 
-    /// <summary>A share of less than an hour says nothing about a service.</summary>
+    /// <summary>In less than an hour, one short outage would give a misleading percentage.</summary>
     private const long LeastForPercentMs = 3_600_000;
 
     /// <value>The unplanned ones of the last 30 days.</value>
@@ -33,7 +33,7 @@ public sealed record Uptime(IReadOnlyList<UptimePeriod> Periods, ServedTime Tota
 
     public bool IsMeasured => AvailabilityRow.PercentOf(Total) is not null;
 
-    public bool HasPercent => IsMeasured && Total.ServedMs + Total.OutageMs >= LeastForPercentMs;
+    public bool HasPercent => IsMeasured && (Total.OutageMs == 0 || Total.ServedMs + Total.OutageMs >= LeastForPercentMs);
 
     public string Percent => (AvailabilityRow.PercentOf(Total) ?? 0).ToString("0.###", CultureInfo.InvariantCulture);
 

@@ -57,7 +57,7 @@ internal sealed class ManualPictures(BrowserSession session, string folder)
         await Assertions.Expect(Page.Locator(".verdict")).ToContainTextAsync("Failed over to " + Lab.Backup);
 
         await session.OpenAsync(Cluster + "failover");
-        await Assertions.Expect(Page.Locator("#downtime")).ToContainTextAsync("measured");
+        await Assertions.Expect(Page.Locator(".downtime .pill")).ToHaveTextAsync("measured", new() { IgnoreCase = true });
         await SaveAsync("failover.png", "section:has(#story)");
         await session.OpenAsync($"/culture/zh-Hans?returnTo={Cluster}failover");
         await SaveAsync("failover.zh-Hans.png", "section:has(#story)");
