@@ -28,6 +28,7 @@ public sealed partial class Import
     private bool _folder;
     private bool _busy;
     private bool _listening;
+    private int _uploads;
 
     [Inject]
     private IPortal Portal { get; set; } = null!;
@@ -48,7 +49,21 @@ public sealed partial class Import
         StateHasChanged();
     }
 
+    /// <summary>The files arrive one by one, and a preview has to wait for the last.</summary>
     private async Task TakeAsync(InputFileChangeEventArgs change)
+    {
+        _uploads++;
+        try
+        {
+            await UploadAsync(change);
+        }
+        finally
+        {
+            _uploads--;
+        }
+    }
+
+    private async Task UploadAsync(InputFileChangeEventArgs change)
     {
         _refused.Clear();
         if (change.FileCount + _draft.Files.Count > ImportDraft.MaxFiles)
