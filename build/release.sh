@@ -53,17 +53,27 @@ check_locked_packages() { # project
     fail "The release build of $1 lacks a locked package: compare $1/packages.lock.json with $1/obj/release.lock.json."
 }
 
-release_program() { # program, arch
+# The programs share one build folder, so a second caller waits. The compiler server outlives the build, and must not inherit the lock.
+release_program() ( # program, arch
+  mkdir -p "$release"
+  exec 8<"$release"
+  flock 8
+  compile_release "$@" 8<&-
+)
+
+compile_release() { # program, arch
   local folder=$release/$1-$2 triple=${machine_of[$2]}-linux-gnu sysroot='' options sources fingerprint
   case $1 in
     agent | cli)
       install_linker "$2"
       sysroot=$(old_sysroot "$2")
-      options=(-p:Native=true "-p:CppCompilerAndLinker=$root/build/packaging/link" "-p:ObjCopyName=$triple-objcopy") ;;
+      # No package has debug symbols, and they are most of what the compiler would write. A profile needs NativeDebugSymbols=true.
+      options=(-p:Native=true "-p:NativeDebugSymbols=${NativeDebugSymbols:-false}"
+        "-p:CppCompilerAndLinker=$root/build/packaging/link" "-p:ObjCopyName=$triple-objcopy") ;;
     *) options=(--self-contained) ;;
   esac
   read -ra sources <<<"${sources_of[$1]}"
-  fingerprint=$(dotnet --list-sdks; say "$sysroot"
+  fingerprint=$(dotnet --list-sdks; say "$sysroot ${options[*]}"
     content_hash "${sources[@]}" Shared "$root"/Directory.* global.json build/release.sh build/packaging/{link,yield.c,tool-call.c})
   [ "$(cat "$folder.stamp" 2>/dev/null)" != "$fingerprint" ] || return 0
   step "Compiling the released $1 for $2 (a few minutes)"

@@ -45,16 +45,21 @@ explain_skips() { # methods
   say "On a machine that cannot run them, PORTAL_ALLOW_SKIPS=1 ./portal test accepts the skips."
 }
 
-# stage_of RESULTS NAME COMMAND...: runs the command and records how long it took.
+# The CPU seconds that this machine has used since its boot.
+cpu_seconds() { awk -v ticks="$(getconf CLK_TCK)" '$1 == "cpu" { print int(($2 + $3 + $4 + $7 + $8) / ticks) }' /proc/stat; }
+
+# stage_of RESULTS NAME COMMAND...: runs the command, and records how long it took and how much CPU time the machine used meanwhile.
 stage_of() {
-  local stage_began; stage_began=$(now)
+  local stage_began cpu_before
+  stage_began=$(now)
+  cpu_before=$(cpu_seconds)
   "${@:3}"
-  printf '%5d s  %s\n' $(($(now) - stage_began)) "$2" >>"$1/stages"
+  printf '%5d s  %5d s of CPU  %s\n' $(($(now) - stage_began)) $(($(cpu_seconds) - cpu_before)) "$2" >>"$1/stages"
 }
 
 print_stages() { # results
   step "Time of each stage"
-  awk '{ print; total += $1 } END { printf "%5d s  in all\n", total }' "$1/stages"
+  awk '{ print; total += $1; cpu += $3 } END { printf "%5d s  %5d s of CPU  in all\n", total, cpu }' "$1/stages"
 }
 
 # Ends with the one line of figures. Non-zero if a test failed or was skipped unexpectedly, a project crashed, or nothing ran.

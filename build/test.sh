@@ -31,9 +31,21 @@ test_verb() {
   case ${1:-} in
     -h | --help | help) test_usage; return ;;
     journey) test_journey "${@:2}"; return ;;
+    precompile) precompile; return ;; # started by .ci/run, not by people
     extended | all) suite=$1; shift ;;
   esac
   run_suite "$@"
+}
+
+# Compiles the released programs with the CPU time that nothing else wants. It needs a session of its own: Linux shares the
+# processors between sessions first, and only then by the priority of their processes.
+precompile() {
+  local program
+  use_peers
+  [ ! -e /proc/self/autogroup ] || say 19 >/proc/self/autogroup
+  chrt --idle --pid 0 "$BASHPID"
+  export SharedCompilationId=clusterportal-idle # other builds must not use a compiler server that has this priority
+  for program in agent cli server; do release_program "$program" "$host_arch"; done
 }
 
 # Runs the caller's suite; filter_of says which tests are in it.
@@ -57,8 +69,8 @@ run_suite() { # project, filter
   if [ "$suite" = standard ]; then
     stage_of "$results" "tests" run_standard
   else
-    stage_of "$results" "the released agent, static checks and computing tests" run_computing
-    stage_of "$results" "packages and the IPVS lab" package_beside_lab
+    stage_of "$results" "the released agent and static checks" check_beside_compiler
+    stage_of "$results" "the IPVS lab, packages and computing tests" compute_beside_lab
     stage_of "$results" "tests with real agents and servers" run_real
     stage_of "$results" "tests with a browser, and guides" run_with_browser
     if is_chosen "$guests"; then stage_of "$results" "packages and guests" run_guests; fi
@@ -160,32 +172,50 @@ run_standard() {
 }
 
 # The native compiler often uses only one core, and the checks take the other.
-run_computing() {
+check_beside_compiler() {
   local checks debian
   { ! is_chosen Journey.Tests || build/guide prepare; } & # now, because it mostly waits for downloads
   debian=$!
   if is_chosen EndToEnd.Tests; then build_programs; fi # now, so that its "up" does not compile beside running agents
-  (
-    if ((whole)) && [ "$suite" != soak ]; then static_checks; fi
-    run_lane "${computing[@]}"
-  ) &
+  { if ((whole)) && [ "$suite" != soak ]; then static_checks; fi; } &
   checks=$!
   if needs_released_agent; then publish_agent; fi
   wait "$checks"
   wait "$debian"
 }
 
-# The lab runs one test at a time, on one core, and often waits. The compilers have no deadlines, so they take the rest.
-package_beside_lab() {
-  local in_lab
+# The lab runs one test at a time, on one core, and often waits. Compilers and simulations have no deadlines, so they take the rest.
+compute_beside_lab() {
+  local in_lab computed
   run_lane Lab &
   in_lab=$!
+  with_low_priority run_computing &
+  computed=$!
   if is_chosen Journey.Tests; then
-    (package --arch "$host_arch")
-    # The tests start the CLI hundreds of times, and the released one starts in a fraction of the time.
+    with_low_priority package --arch "$host_arch"
+    # The tests start these programs hundreds of times, and the released ones start in a fraction of the time.
     export CLUSTERPORTAL_CLI=$release/cli-$host_arch/clusterportal
+    export CLUSTERPORTAL_SERVER=$release/server-$host_arch/ClusterPortal.Server
   fi
+  wait "$computed"
   wait "$in_lab"
+}
+
+with_low_priority() (
+  renice -n 19 -p "$BASHPID" >/dev/null
+  "$@"
+)
+
+# Beside real agents, the portal's simulations would take the CPU time that heartbeats need.
+simulates_apart() { [ "$suite" = extended ] || [ "$suite" = all ]; }
+
+run_computing() {
+  local filter
+  run_lane "${computing[@]}"
+  if is_chosen Server.Tests && simulates_apart; then
+    filter="$(filter_of Server.Tests)&Work=simulation"
+    suite=simulations simulating run_project "$results" Server.Tests --filter "$filter"
+  fi
 }
 
 # It starts in a fraction of the time. Several agents that compile themselves would stall the lab's single processor.
@@ -248,7 +278,7 @@ filter_of() { # project
 as_namespace_root=(unshare "${own_namespaces[@]}" bash -ec 'mount -t tmpfs tmpfs /run; ip link set lo up; "$@"; exit' tests)
 
 run_lane() { # projects; it leaves out those that are not chosen
-  local project filter around tuning=()
+  local project filter around tuning=() threads=()
   for project in "$@"; do
     is_chosen "$project" || continue
     filter=$(filter_of "$project") around=()
@@ -262,7 +292,12 @@ run_lane() { # projects; it leaves out those that are not chosen
         "${tuning[@]}" run_project "$results" "$project" --filter "$filter" ;;
       Agent.Linux.Tests) # the others run in the lab
         run_project "$results" "$project" --filter "$filter&FullyQualifiedName!~LinuxIpvs&FullyQualifiedName!~OnVlan" ;;
-      Server.Tests) run_project "$results" "$project" --filter "$filter" -- xUnit.MaxParallelThreads=3 ;; # its tests often wait
+      Agent.Host.Tests) # most of its extended tests wait for the timers of real agents
+        [ "$suite" != extended ] || threads=(-- xUnit.MaxParallelThreads=3)
+        run_project "$results" "$project" --filter "$filter" "${threads[@]}" ;;
+      Server.Tests)
+        ! simulates_apart || filter+='&Work!=simulation'
+        run_project "$results" "$project" --filter "$filter" -- xUnit.MaxParallelThreads=3 ;; # its tests often wait
       *) run_project "$results" "$project" --filter "$filter" ;;
     esac
   done

@@ -41,7 +41,9 @@ up() {
 
 start_portal() {
   step "Starting the portal (log: $data/log/portal.log)"
-  attached TERM dotnet "$server_program" --urls "$portal_url" --DataDirectory "$data/portal" --UnixSocket "$runtime/portal.sock" \
+  local server=(dotnet "$server_program")
+  [ -z "${CLUSTERPORTAL_SERVER:-}" ] || server=("$CLUSTERPORTAL_SERVER") # the extended suite names the released portal
+  attached TERM "${server[@]}" --urls "$portal_url" --DataDirectory "$data/portal" --UnixSocket "$runtime/portal.sock" \
     --Bootstrap:TokenFile "$runtime/token" --Demonstration:Control "$runtime/control" --Demonstration:Cluster "$demo_cluster" \
     >>"$data/log/portal.log" 2>&1
   portal_pid=$!

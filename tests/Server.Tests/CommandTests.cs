@@ -97,7 +97,8 @@ public sealed class CommandTests(PortalFixture portal)
 
     private static async Task<(int Exit, string Said, string Error)> RunAsync(string database, params string[] command)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!, ["exec", Path.Combine(AppContext.BaseDirectory, "ClusterPortal.Server.dll"), .. command, "--ConnectionStrings:Portal", database])
+        string[] line = [.. PortalProgram.Command, .. command, "--ConnectionStrings:Portal", database];
+        var start = new ProcessStartInfo(line[0], line[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

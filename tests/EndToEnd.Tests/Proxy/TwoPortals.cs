@@ -89,7 +89,7 @@ public sealed class TwoPortals : IAsyncLifetime
 
     public string[] Server(params string[] arguments) =>
     [
-        "dotnet", Path.Combine(Repository, "out/server/ClusterPortal.Server.dll"), .. arguments,
+        .. PortalProgram.ReleasedOr(Path.Combine(Repository, "out/server/ClusterPortal.Server.dll")), .. arguments,
         .. Block("ini").Replace("*:5080", "127.0.0.1:0").Replace("portal.example.org", $"{_front}").Replace("192.0.2.10", "127.0.0.1")
             .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(setting => "--" + setting),
     ];

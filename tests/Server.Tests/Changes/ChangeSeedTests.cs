@@ -8,6 +8,7 @@ namespace ClusterPortal.Server.Tests.Changes;
 /// CHANGE_SEEDS=FIRST..LAST plays other seeds, on all cores. A single seed also writes every step of every machine. CHANGE_RESULTS names
 /// a file that gets each result at once.
 /// </summary>
+[Trait("Work", "simulation")]
 public sealed class ChangeSeedTests(ITestOutputHelper output)
 {
     private const int Few = 20, Seeds = 200;

@@ -27,7 +27,7 @@ public sealed class SecurePortal : IAsyncLifetime
 
     public string[] Line(params string[] arguments) =>
     [
-        Environment.ProcessPath!, "exec", Child.Beside("ClusterPortal.Server.dll"), .. arguments, "--DataDirectory", Folder,
+        .. PortalProgram.Command, .. arguments, "--DataDirectory", Folder,
         "--ConnectionStrings:Portal", _postgres!.ConnectionString, "--Downloads:Directory", In("downloads"),
     ];
 

@@ -107,7 +107,8 @@ public sealed class RealCluster : IAsyncDisposable
     {
         var token = TokenFile;
         File.Delete(token); // each start writes a new one
-        var start = new ProcessStartInfo(Environment.ProcessPath!, ["exec", Path.Combine(AppContext.BaseDirectory, "ClusterPortal.Server.dll"), "--urls", "http://127.0.0.1:0"])
+        string[] line = [.. PortalProgram.Command, "--urls", "http://127.0.0.1:0"];
+        var start = new ProcessStartInfo(line[0], line[1..])
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,

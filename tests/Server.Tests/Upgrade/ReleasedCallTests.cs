@@ -9,11 +9,10 @@ public sealed class ReleasedCallTests
     [RootFact]
     public async Task Recorded_calls_keep_their_exit_status_HTTP_status_and_questions()
     {
-        string[] portal = [Environment.ProcessPath!, "exec", Path.Combine(AppContext.BaseDirectory, "ClusterPortal.Server.dll")];
         string[] arguments =
         [
             Release.Fourth.PathOf("../calls/calls.py"),
-            "--agent", Quoted(AgentProgram.Command), "--cli", Quoted(CliUser.Program), "--portal", Quoted(portal),
+            "--agent", Quoted(AgentProgram.Command), "--cli", Quoted(CliUser.Program), "--portal", Quoted(PortalProgram.Command),
         ];
 
         // The script limits each of its waits.

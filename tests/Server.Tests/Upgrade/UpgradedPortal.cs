@@ -109,9 +109,8 @@ public abstract class UpgradedPortal(Release release) : IAsyncLifetime
 
     private Process Start(params string[] arguments)
     {
-        var program = Path.Combine(AppContext.BaseDirectory, "ClusterPortal.Server.dll");
-        string[] all = ["exec", program, .. arguments, .. Flags];
-        var process = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, all)
+        string[] line = [.. PortalProgram.Command, .. arguments, .. Flags];
+        var process = Process.Start(new ProcessStartInfo(line[0], line[1..])
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,

@@ -11,6 +11,7 @@ namespace ClusterPortal.Server.Tests.WhatIf;
 /// the simulator is brought to rest just before. What-if gets its nodes' reports, and must predict what the simulator then does.
 /// </summary>
 [Trait("Suite", "extended")]
+[Trait("Work", "simulation")]
 public sealed partial class AgreementTests(ITestOutputHelper output)
 {
     private const int Seconds = 60;
