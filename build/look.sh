@@ -14,7 +14,7 @@ look() { # [FOLDER [PAGE...]], or --pictures
 take_pictures() {
   local taken=$root/TestResults/pictures
   enter_peer_layer
-  install_packages "chromium|shows the pages|have chromium" "apngasm|joins the frames|have apngasm" \
+  install_packages "chromium-headless-shell|shows the pages|have chromium-headless-shell" "apngasm|joins the frames|have apngasm" \
     "fonts-noto-cjk|Chinese in screenshots|test -d /usr/share/fonts/opentype/noto"
   build_programs
   compile tests/EndToEnd.Tests

@@ -8,9 +8,13 @@ namespace ClusterPortal.EndToEnd.Tests;
 /// <summary>The distribution's Chromium, signed in or not, on one page.</summary>
 public sealed class BrowserSession : IAsyncDisposable
 {
+    /// <summary>The headless shell renders pages as Chromium does, but spends no CPU time on a window, tabs and an address bar.</summary>
+    private const string Program = "/usr/bin/chromium-headless-shell";
+
     private static readonly string[] Arguments =
     [
         "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+        "--font-render-hinting=none",
     ];
 
     private readonly IPlaywright _playwright;
@@ -36,7 +40,7 @@ public sealed class BrowserSession : IAsyncDisposable
     public static async Task<BrowserSession> StartAsync(Uri portal, string pictures, View view)
     {
         var playwright = await Playwright.CreateAsync();
-        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = "/usr/bin/chromium", Args = Arguments });
+        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = Program, Args = Arguments });
         var context = await browser.NewContextAsync(new()
         {
             ViewportSize = new() { Width = view.Width, Height = 900 },

@@ -16,7 +16,6 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
     private AgentCluster _hosts = null!;
 
     [RootFact]
-    [Trait("Suite", "soak")]
     public async Task A_pair_gains_a_witness_and_is_adopted()
     {
         await using var cluster = new RealCluster();

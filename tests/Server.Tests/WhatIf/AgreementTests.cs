@@ -31,7 +31,7 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
             + $"{fenced} with fencing, {watchdogs} with watchdogs, {pings} with lost ping groups");
         var differences = asked.Where(a => a.Difference is not null).Select(a => $"{a.Scenario}, {a.Difference}").ToList();
         Assert.True(differences.Count == 0, string.Join('\n', differences));
-        Assert.True(scenarios >= 120 && fenced >= 5 && watchdogs >= 3 && pings >= 5, "too few scenarios are compared");
+        Assert.True(scenarios >= 230 && fenced >= 10 && watchdogs >= 17 && pings >= 12, "too few scenarios are compared");
     }
 
     private static IEnumerable<Asked> Questions(string name, string scenario)
