@@ -5,6 +5,9 @@ photographer=$root/tests/EndToEnd.Tests/bin/Release/net10.0/ClusterPortal.EndToE
 
 look() { # [FOLDER [PAGE...]], or --pictures
   check_sdk
+  enter_peer_layer
+  install_packages "chromium-headless-shell|shows the pages|have chromium-headless-shell" \
+    "fonts-noto-cjk|Chinese in screenshots|test -d /usr/share/fonts/opentype/noto"
   [ "${1:-}" != --pictures ] || { take_pictures; return; }
   [ $# -gt 0 ] || set -- "$root/TestResults/look"
   compile tests/EndToEnd.Tests
@@ -13,9 +16,7 @@ look() { # [FOLDER [PAGE...]], or --pictures
 
 take_pictures() {
   local taken=$root/TestResults/pictures
-  enter_peer_layer
-  install_packages "chromium-headless-shell|shows the pages|have chromium-headless-shell" "apngasm|joins the frames|have apngasm" \
-    "fonts-noto-cjk|Chinese in screenshots|test -d /usr/share/fonts/opentype/noto"
+  install_packages "apngasm|joins the frames|have apngasm"
   build_programs
   compile tests/EndToEnd.Tests
   rm -rf "$taken"
