@@ -74,11 +74,14 @@ internal sealed class Visit
         await tab.Locator(".opblock-tag[data-tag='Clusters']").ClickAsync();
         var call = tab.Locator(".opblock-get:has([data-path='/api/v1/clusters'])");
         await call.Locator(".opblock-summary-control").ClickAsync();
+        await Assertions.Expect(call.Locator("[data-code='200'] .example")).ToContainTextAsync("verdict");
+        await Assertions.Expect(call.Locator("[data-code='default'] .example")).ToContainTextAsync("traceId");
         await call.GetByRole(AriaRole.Button, new() { Name = "Try it out" }).ClickAsync();
         await call.GetByRole(AriaRole.Button, new() { Name = "Execute" }).ClickAsync();
         var answer = call.Locator(".live-responses-table tbody");
         await Assertions.Expect(answer.Locator(".response-col_status")).ToHaveTextAsync("200");
         await Assertions.Expect(answer).ToContainTextAsync(_cluster);
+        await Assertions.Expect(call.Locator(".curl-command")).ToContainTextAsync("Authorization: Bearer YOUR_TOKEN");
     }
 
     private void FaultIf(bool isFault, string description)

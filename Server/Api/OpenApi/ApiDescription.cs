@@ -17,7 +17,7 @@ public static class ApiDescription
                 Description = "One control plane for Linux high availability and layer-4 load balancing. Errors are problem+json. "
                     + "To change a resource, send its ETag in If-Match. Any write may carry an Idempotency-Key. "
                     + "A response leaves out the fields that are null. The examples use the demo's cluster.\n\n"
-                    + "Outside the browser, as with the curl lines on this page, add the header `Authorization: Bearer TOKEN`. "
+                    + "Outside the browser, send the header `Authorization: Bearer YOUR_TOKEN`. "
                     + "Create a token under Administration. Generate clients from `/swagger/v1/swagger.json`.",
                 Contact = new OpenApiContact { Name = "Whoever runs this portal" },
             });

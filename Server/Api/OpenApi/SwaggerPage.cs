@@ -22,7 +22,6 @@ internal static class SwaggerPage
             // Each click draws every visible operation again, and highlighting makes an element of each word of an example.
             o.DocExpansion(DocExpansion.None);
             o.ConfigObject.AdditionalItems["syntaxHighlight"] = false;
-            // UseRequestInterceptor evaluates a string, which the content security policy forbids.
             o.InjectJavascript("../_content/ClusterPortal.Client/swagger.js");
         });
     }

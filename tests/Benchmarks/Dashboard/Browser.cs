@@ -22,14 +22,14 @@ internal sealed class Browser : IAsyncDisposable
     }
 
     /// <summary>A page as somebody sees it who was never here, once it answers clicks.</summary>
-    public async Task<IPage> OpenAsync(string path)
+    public async Task<IPage> OpenAsync(string path, string ready = "main[data-interactive]")
     {
         var context = await _browser.NewContextAsync(new() { ViewportSize = new() { Width = 1_280, Height = 900 } });
         await context.AddCookiesAsync([_cookie]);
         var page = await context.NewPageAsync();
         page.SetDefaultTimeout(120_000);
         await page.GotoAsync(new Uri(_portal, path).ToString());
-        await page.WaitForSelectorAsync("main[data-interactive]");
+        await page.WaitForSelectorAsync(ready);
         return page;
     }
 

@@ -47,6 +47,7 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
         _person.DefaultRequestHeaders.Add("Cookie", cookie);
         await using var browser = await Browser.StartAsync(portal, cookie);
         await MeasurePagesAsync(browser);
+        await SwaggerBenchmark.RunAsync(browser);
         await MeasureSightAsync(browser, cookie, cancellationToken);
         await MeasureScrollAsync(browser, cancellationToken);
     }
