@@ -52,8 +52,11 @@ public sealed partial class AdmissionService(
             consent = new(ActionDefaults.AllowanceOf(request.Kind));
         if (request.Kind is OperationKind.RunCheck or OperationKind.SelfTest)
             return new(consent.Mistake is { } mistake ? new(null, mistake) : await StartAsync(), Outlook.Harmless); // they only look
+
+        // Other actions may wait for their obstacle to end, but out-of-service would stop halfway.
+        var needsClearWay = consent.LimitsEffects || request.Kind == OperationKind.OutOfService;
         return await AdmitAsync(cluster, consent, (there, cancel) => ActionOutlookAsync(there, request, cancel),
-            async _ => consent.LimitsEffects && actions.ObstacleTo(cluster, request) is { } obstacle
+            async _ => needsClearWay && actions.ObstacleTo(cluster, request) is { } obstacle
                 ? Answers.Not<ClusterOperation>(Codes.Conflict, obstacle)
                 : await StartAsync(),
             cancellationToken);

@@ -16,9 +16,18 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
 
     public static Approval Of(ParseResult parsed, TimeProvider time, CancellationToken cancel)
     {
-        var allowance = parsed.GetValue(Flags.Allow) ?? ActionDefaults.AllowanceOf(parsed.CommandResult.Command.Name);
-        return new(allowance, parsed.GetValue(Flags.Yes), time, cancel);
+        var verb = parsed.CommandResult.Command.Name;
+        var given = parsed.GetValue(Flags.Allow);
+        return new(given ?? ActionDefaults.AllowanceOf(verb), parsed.GetValue(Flags.Yes), time, cancel)
+        {
+            IsAllowGiven = given is not null,
+            TakesNodeOut = verb == OperationKind.OutOfService,
+        };
     }
+
+    private bool IsAllowGiven { get; init; }
+
+    private bool TakesNodeOut { get; init; }
 
     /// <summary>The agent's default for a change of the topology: it may restart and move, but a stop needs --allow.</summary>
     public void RefuseStops(ShownPlan forecast)
@@ -94,16 +103,23 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
     /// <value>A person is there, and has not answered in advance.</value>
     public bool Asks => Terminal.IsInteractive && !yes && allow is null;
 
-    /// <summary>Returns unless <c>--allow</c> forbids the plan.</summary>
+    /// <summary>Returns unless <c>--allow</c> forbids the plan, or an obstacle would stop it halfway.</summary>
     public void Enforce(ShownPlan forecast)
     {
+        if (TakesNodeOut && forecast.Objections.Count > 0)
+            throw Refusal("Nothing was changed, because the node could not be switched off.", [.. forecast.Objections]);
         if (!IsStrict)
             return;
         if (!forecast.HasImpacts)
             throw ShownPlan.TooOld("--allow");
         string[] reasons =
             [.. forecast.Objections, .. PlanView.Messages(Allowance.Exceeding(allow!, forecast.Plan.Impacts)), .. forecast.Plan.Caveats];
-        if (reasons.Length > 0)
-            throw new CliException(ExitCode.Conflict, $"Nothing was changed: --allow {allow} forbids this.") { Details = reasons };
+        if (reasons.Length == 0)
+            return;
+        if (IsAllowGiven)
+            throw Refusal($"Nothing was changed: --allow {allow} forbids this.", reasons);
+        throw Refusal("Nothing was changed, because this could cause an outage. To accept that, give --allow stop.", reasons);
     }
+
+    private static CliException Refusal(string message, string[] reasons) => new(ExitCode.Conflict, message) { Details = reasons };
 }
