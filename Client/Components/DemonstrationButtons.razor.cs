@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.Services;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
@@ -9,7 +10,7 @@ namespace ClusterPortal.Client.Components;
 public sealed partial class DemonstrationButtons
 {
     private ConfirmDialog? _dialog;
-    private string? _node;
+    private string _node = "";
     private string _verb = "kill";
 
     [Parameter, EditorRequired]
@@ -25,10 +26,18 @@ public sealed partial class DemonstrationButtons
         return from node in view.Status.Nodes.Select(node => node.Name)
                let verbs = Verbs(node)
                orderby verbs[0] != "start", verbs[0] == "kill", !view.AddressesOn(node).Any()
-               from verb in verbs
+               from verb in verbs.Concat(WebVerbs(node))
                select (verb, node);
 
         string[] Verbs(string node) => !view.IsReporting(node) ? ["start"] : view.IsSeenByPeers(node) ? ["kill", "cut"] : ["plug", "kill"];
+    }
+
+    private string[] WebVerbs(string node)
+    {
+        var servers = ServiceRows.Of(Page.Status!, Page.Now).SelectMany(row => row.Servers).Where(server => server.Name == node).ToList();
+        if (servers.Count == 0 || !Page.View.IsSeenByPeers(node))
+            return [];
+        return servers.Exists(server => server.Check?.State == CheckState.Down) ? ["start-web"] : ["stop-web"];
     }
 
     private string Label((string Verb, string Node) offer) => L.Say("Demo_" + offer.Verb, ("node", offer.Node));
@@ -43,11 +52,11 @@ public sealed partial class DemonstrationButtons
     {
         if (_verb != "kill")
             return L.Say($"Demo_{_verb}_Text", ("node", _node));
-        var (addresses, connections) = Consequences.OfLosing(status, _node ?? "", Page.Now);
+        var (addresses, connections) = Consequences.OfLosing(status, _node, Page.Now);
         return addresses.Count == 0
             ? L.Say("Demo_kill_TextNone", ("node", _node))
             : L.Say("Demo_kill_Text", ("node", _node), ("addresses", string.Join(", ", addresses)), ("connections", connections));
     }
 
-    private async Task<PortalError?> ActAsync() => (await Portal.Demonstrate(Page.Cluster, _verb, _node!)).Error;
+    private async Task<PortalError?> ActAsync() => (await Portal.Demonstrate(Page.Cluster, _verb, _node)).Error;
 }

@@ -28,6 +28,10 @@ public interface IPortal
     /// <summary>History, newest first.</summary>
     Task<EventPage> Events(string cluster, EventQuery query, CancellationToken cancellationToken = default);
 
+    /// <summary>The latest failed checks, recoveries and operators' actions.</summary>
+    Task<Answer<IReadOnlyList<ClusterEvent>>> ServerEvents(
+        string cluster, DateTimeOffset? at, CancellationToken cancellationToken = default);
+
     Task<IReadOnlyList<RevisionInfo>> Revisions(string cluster, CancellationToken cancellationToken = default);
 
     Task<ClusterTopology?> Revision(string cluster, long number, CancellationToken cancellationToken = default);

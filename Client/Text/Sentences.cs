@@ -31,10 +31,16 @@ public static class Sentences
             : Words.Fill(sentence.Value, data);
     }
 
-    public static string Title(this IStringLocalizer localizer, Verdict verdict) =>
-        localizer[$"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("clients")}"] is { ResourceNotFound: false } qualified
-            ? qualified.Value
-            : localizer.Say($"Verdict_{verdict.Word}_Title", verdict.Data);
+    public static string Title(this IStringLocalizer localizer, Verdict verdict)
+    {
+        foreach (var detail in (string[])["variant", "clients"])
+        {
+            if (localizer[$"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault(detail)}"] is { ResourceNotFound: false } title)
+                return title.Value;
+        }
+
+        return localizer.Say($"Verdict_{verdict.Word}_Title", verdict.Data);
+    }
 
     public static string Sentence(this IStringLocalizer localizer, Verdict verdict)
     {
@@ -50,10 +56,15 @@ public static class Sentences
     }
 
     /// <summary>What the tests show; empty if there is nothing to test.</summary>
-    public static string Clients(this IStringLocalizer localizer, IReadOnlyDictionary<string, string> evidence) =>
-        evidence.TryGetValue("clients", out var clients)
-            ? localizer.Say("VerdictClients_" + evidence.GetValueOrDefault("evidence", clients), evidence)
-            : "";
+    public static string Clients(this IStringLocalizer localizer, IReadOnlyDictionary<string, string> evidence)
+    {
+        if (!evidence.TryGetValue("clients", out var clients))
+            return "";
+
+        // The command lines say "It" for the VIP, and scripts wait for those words. A page names the subject.
+        var key = evidence.TryGetValue("evidence", out var kind) ? "Evidence_" + kind : "VerdictClients_" + clients;
+        return localizer.Say(key, evidence);
+    }
 
     /// <summary>What moved, from where to where.</summary>
     public static string Move(

@@ -72,11 +72,13 @@ function drawMarks(plot, chart, colours) {
   Object.assign(ctx, { font: `${11 * px}px Inter, sans-serif`, textAlign: 'left', textBaseline: 'bottom', lineWidth: px });
   ctx.setLineDash([3 * px, 3 * px]);
   const labelled = [];
-  // Where two labels would overlap, a failover's wins. The list below the chart has them all.
-  for (const mark of chart.marks.toSorted((a, b) => (b.kind === 'failover') - (a.kind === 'failover'))) {
+  // Where two labels would overlap, a failover's wins and a revision's loses. The list below the chart has them all.
+  const rank = mark => ({ failover: 0, revision: 2 })[mark.kind] ?? 1;
+  for (const mark of chart.marks.toSorted((a, b) => rank(a) - rank(b))) {
     const x = Math.round(plot.valToPos(mark.at, 'x', true));
     if (x < bbox.left || x > bbox.left + bbox.width) continue;
-    Object.assign(ctx, { strokeStyle: colours[mark.kind], fillStyle: colours[mark.kind] });
+    const ink = ['failover', 'check-failed'].includes(mark.kind) ? colours.fault : colours.other;
+    Object.assign(ctx, { strokeStyle: ink, fillStyle: ink });
     const width = ctx.measureText(mark.text).width + 8 * px;
     const left = Math.min(x, bbox.left + bbox.width - width);
     const hasRoom = labelled.every(other => left > other.right || left + width < other.left);
@@ -102,7 +104,7 @@ function options(element, chart) {
   const timeZone = window.clusterPortal?.timeZone?.() ?? 'UTC';
   const time = clock(timeZone);
   const [soft, line] = ['--text-soft', '--line'].map(name => colour(element, `var(${name})`));
-  const marks = { failover: colour(element, 'var(--bad)'), start: soft, revision: soft };
+  const marks = { fault: colour(element, 'var(--bad)'), other: soft };
   const axis = { stroke: soft, font: '11px Inter, sans-serif', grid: { stroke: line, width: 1 }, ticks: { show: false } };
   const emptySteps = chart.gaps.find(([first]) => first === 0)?.[1] ?? 0;
   const start = chart.from + emptySteps * chart.step;

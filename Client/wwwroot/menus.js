@@ -9,3 +9,13 @@ document.addEventListener('beforetoggle', ({ target: menu, newState }) => {
   });
 }, true);
 document.addEventListener('click', event => event.target.closest?.('.action-menu:popover-open')?.hidePopover());
+
+// The Status page keeps its problems in a sheet. On any other page, a link to them leads there first.
+window.clusterPortal.showProblems = () => document.getElementById('problem-sheet')?.showPopover();
+document.addEventListener('click', event => {
+  if (!event.target.closest?.('a[href$="#problems"]') || !document.getElementById('problem-sheet')) return;
+  event.preventDefault();
+  event.stopPropagation();
+  window.clusterPortal.showProblems();
+}, true);
+addEventListener('hashchange', () => location.hash === '#problems' && window.clusterPortal.showProblems());

@@ -62,7 +62,7 @@ public static class ActionsApi
             .RequireAuthorization(Roles.Operator).WithMetadata(new ChangesNothing()).Produces<TopologyPlan>()
             .WithMetadata(new BodyExample("""{ "kind": "standby", "node": "lvs-master" }"""));
 
-        actions.MapPost("/demonstration", Demonstrate).WithSummary("Cause or repair a fault in the demo: kill, start, cut, plug, kill-agent").RequireAuthorization(Roles.Operator)
+        actions.MapPost("/demonstration", Demonstrate).WithSummary("Cause or repair a fault in the demo").RequireAuthorization(Roles.Operator)
             .WithDescription("Available only if the portal was started with the demo cluster.").WithMetadata(new BodyExample(Examples.Demonstration));
 
         // Routing also ends here if an action exists but does not take the request's content type.
@@ -138,7 +138,7 @@ public static class ActionsApi
         internal OperationRequest For(string kind) => new(kind, Node, Group, Target, Service, RealServer, Why);
     }
 
-    /// <param name="Verb">The fault or repair, such as kill, start, cut, plug or kill-agent.</param>
+    /// <param name="Verb">The fault or repair: kill, start, cut, plug, kill-agent, stop-web or start-web.</param>
     /// <param name="Node">The demo's machine to which it is done.</param>
     public sealed record DemonstrationRequest(string Verb, string Node);
 

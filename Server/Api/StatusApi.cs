@@ -22,7 +22,7 @@ public static class StatusApi
     private static async Task<Results<Ok<ClusterStatus>, ProblemHttpResult>> Status(string cluster, LiveClusters live, Past past, CancellationToken cancellationToken, DateTimeOffset? at = null)
     {
         var status = await AtAsync(cluster, at, live, past, cancellationToken);
-        return status.Error is { } error ? Problems.Of(error) : TypedResults.Ok(status.Value);
+        return status.Error is { } error ? Problems.Of(error) : TypedResults.Ok(VerdictSummary.AddTo(status.Value!));
     }
 
     private static async Task<Results<Ok<IReadOnlyList<DirectorTable>>, ProblemHttpResult>> Tables(string cluster, LiveClusters live, Past past, CancellationToken cancellationToken, DateTimeOffset? at = null)

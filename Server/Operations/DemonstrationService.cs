@@ -10,7 +10,7 @@ namespace ClusterPortal.Server.Operations;
 /// <summary>Plays with the demonstration's machines through its FIFO.</summary>
 public sealed class DemonstrationService(LiveClusters live, AuditLog audit, PortalEvents events, DemonstrationOptions demonstration)
 {
-    public static readonly IReadOnlyList<string> Verbs = ["kill", "start", "cut", "plug", "kill-agent"];
+    public static readonly IReadOnlyList<string> Verbs = ["kill", "start", "cut", "plug", "kill-agent", "stop-web", "start-web"];
 
     private static readonly TimeSpan FifoTimeout = TimeSpan.FromSeconds(3);
 

@@ -10,6 +10,16 @@ public sealed partial class Portal
         string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Viewer, _ => traffic.ReadAsync(cluster, service, hours, realServer, at, cancellationToken));
 
+    public Task<Answer<IReadOnlyList<ClusterEvent>>> ServerEvents(
+        string cluster, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, async _ =>
+        {
+            var found = new List<ClusterEvent>();
+            foreach (var kind in (string[])[EventKind.CheckFailed, EventKind.CheckRecovered, EventKind.OperatorAction])
+                found.AddRange((await Events(cluster, new(Kind: kind, At: at), cancellationToken)).Events);
+            return Answers.Ok<IReadOnlyList<ClusterEvent>>(found);
+        });
+
     public Task<Answer<ConnectionList>> Connections(
         string cluster, string service, ConnectionFilter filter, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, _ => connectionLists.ReadAsync(cluster, service, filter, cancellationToken));

@@ -149,4 +149,9 @@ public sealed record AddressOwner(string Address, string? Node);
 /// <param name="Grade">How well the cluster is: good, warn, bad or unknown.</param>
 /// <param name="Word">One of <see cref="VerdictWord"/>.</param>
 /// <param name="Data">Details by name, which depend on the word.</param>
-public sealed record Verdict(string Grade, string Word, IReadOnlyDictionary<string, string> Data);
+public sealed record Verdict(string Grade, string Word, IReadOnlyDictionary<string, string> Data)
+{
+    /// <value>Only in the response to GET status: the dashboard's headline in English. Its wording may change.</value>
+    [System.Text.Json.Serialization.JsonIgnore(Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
+    public string? Summary { get; init; }
+}

@@ -12,6 +12,10 @@ public static class ProblemWords
         _ => "info",
     };
 
+    /// <summary>The problem is the absence of a node that was taken out of service and has handed everything over.</summary>
+    public static bool IsPlannedAbsence(ClusterProblem problem) =>
+        problem is { Code: ProblemCode.NodeLost } && problem.Data.GetValueOrDefault("reason") == OperationKind.OutOfService;
+
     /// <summary>The plan whose remedies would end this problem; null if the coordinator names none.</summary>
     public static PlacementReport? PlanOf(ClusterView view, ClusterProblem problem)
     {

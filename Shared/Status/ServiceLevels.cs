@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status;
 
-/// <summary>The level of each group: that of its worst VIP or virtual service.</summary>
+/// <summary>The level of each group: that of its worst VIP or virtual service, or partial if only some services are down.</summary>
 public sealed class ServiceLevels
 {
     private static readonly TimeSpan Lately = TimeSpan.FromSeconds(1);
@@ -33,9 +33,19 @@ public sealed class ServiceLevels
         return level > ServiceLevel.Partial && (open is not null || gaps.Count > 1) ? ServiceLevel.Partial : level;
     }
 
+    /// <summary>What the clients of all VIPs get now.</summary>
+    public ServiceLevel OfCluster()
+    {
+        var groups = _view.Groups.Where(group => group.IsWanted && group.Addresses.Any());
+        var levels = groups.Select(group => Now(group.Name)).DefaultIfEmpty(ServiceLevel.Unmeasured).ToList();
+        return levels.Min() < ServiceLevel.Partial && levels.Exists(Answers) ? ServiceLevel.Partial : levels.Min();
+    }
+
     internal ServiceLevel Tested(string group)
     {
         var level = _outcomes[group].Select(Of).DefaultIfEmpty(ServiceLevel.Unmeasured).Min();
+        if (level < ServiceLevel.Partial && LacksOnlySomeServices(group))
+            return ServiceLevel.Partial;
         return level == ServiceLevel.Served && (_view.Reports.Any(Balancing.IsSimulated)
             || RarelyChecked.GetValue(_view.Status.Topology, RareGroups).Contains(group))
                 ? ServiceLevel.Reachable : level;
@@ -48,7 +58,18 @@ public sealed class ServiceLevels
         .Where(group => ClientCheck.Of(topology, EnabledResources.Of(group)).Any(VerdictRules.IsRare))
         .Select(group => group.Name).ToHashSet(StringComparer.Ordinal);
 
-    private ServiceLevel Of(ClientOutcome outcome) => outcome switch
+    private static bool Answers(ServiceLevel level) => level is ServiceLevel.Partial or >= ServiceLevel.Reachable;
+
+    /// <summary>A service without real servers says nothing about the others, so these count even if no test reaches them.</summary>
+    private bool LacksOnlySomeServices(string group)
+    {
+        var byFailure = _outcomes[group].ToLookup(one => Of(one) < ServiceLevel.Partial);
+        var otherServices = byFailure[false].Where(one => one.Seen.Service is not null);
+        var lacksOnlyServers = byFailure[true].All(one => one.Outage?.Code == ProblemCode.ServiceDead);
+        return otherServices.Any(one => lacksOnlyServers || Answers(Of(one)));
+    }
+
+    public ServiceLevel Of(ClientOutcome outcome) => outcome switch
     {
         { Seen.State: ServedState.NotServed } => ServiceLevel.Down,
         { Outage: not null } => ServiceLevel.EstimatedDown,

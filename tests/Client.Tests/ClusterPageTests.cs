@@ -1,8 +1,11 @@
 using Bunit;
+using ClusterPortal.Client.Components.Status;
 using ClusterPortal.Client.Layout;
 using ClusterPortal.Client.Model.Editing;
+using ClusterPortal.Client.Model.Editing.Forms;
 using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Components;
@@ -121,17 +124,96 @@ public sealed class ClusterPageTests : Circuit
         Assert.Contains("could not be switched off", page.Find("dialog").TextContent);
     }
 
-    [Theory]
-    [InlineData(GroupState.Stopped, "lvs-master is out of service and offline")]
-    [InlineData(GroupState.Started, "A node is lost")]
-    public void A_node_that_is_off_for_patching_is_no_fault_if_it_had_handed_over(GroupState last, string headline)
+    [Fact]
+    public void Undo_restores_the_declared_weight_of_a_drained_server()
     {
-        var topology = Samples.Topology();
-        var left = topology.Nodes[0] with { Standby = true, OutOfService = new() { Standby = true } };
-        Portal.Status = Samples.FailedOver().With(left.Name, report => report with { Groups = [new() { Group = "lvs", State = last }] });
-        Store(topology with { Nodes = [left, .. topology.Nodes.Skip(1)] });
+        var page = Press(Visit("services/http"), "#servers tbody tr:nth-child(3)", "Weight…");
+        page.Find("dialog input").Input("5");
+        page.Find(Primary).Click();
+        Assert.Equal(5, Sent.VirtualServices[0].RealServers[2].Weight);
+        Store(Sent);
 
-        Assert.Equal(headline, Visit().Find(".verdict strong").TextContent);
+        Press(page, "#servers .notice", "Undo").Find(Primary).Click();
+
+        Assert.Equal(1, Sent.VirtualServices[0].RealServers[2].Weight);
+    }
+
+    [Theory]
+    [InlineData(12, 1)]
+    [InlineData(11, 0)]
+    public void A_finished_action_leaves_the_page_with_the_next_revision(long revision, int shown)
+    {
+        ClusterOperation back = new() { Id = Guid.NewGuid(), Kind = "in-service", Subject = "web1", By = "li", StartedAt = Samples.Now };
+        back = back with { EndedAt = Samples.Now, State = OperationState.Done, Revision = revision };
+        Portal.Status = Portal.Status with { Operations = [back] };
+
+        Assert.Equal(shown, Visit().FindAll(".operation").Count);
+    }
+
+    [Fact]
+    public void The_menu_that_moves_VIPs_only_moves() =>
+        Assert.Equal(["Move to lvs-backup…"], Visit().FindComponent<MoveMenu>().FindAll(".action-menu button").Select(b => b.TextContent));
+
+    [Fact]
+    public void A_rollback_names_the_parts_that_it_warns_of()
+    {
+        Portal.PlanToGive = new([new("/virtualServices/0/realServers/1", "check-fails", "It fails.", "warning")], []);
+
+        var page = Press(Visit("revisions/12"), "header", "Undo this change…");
+
+        Assert.Equal("virtual service http › real server 192.168.2.253", page.Find("dialog .problems b").TextContent);
+    }
+
+    [Fact]
+    public void A_revision_that_was_rolled_back_is_marked()
+    {
+        var why = Sentence.Text($"revision {12L} rolled back: {Samples.Vip}");
+        Portal.LaterRevisions.Add(new(13, Samples.Now, "portal", why, "c", 1));
+
+        var marks = Visit("revisions").FindAll(".revision").Select(line => line.QuerySelector(".pill.warn")?.TextContent ?? "");
+
+        Assert.Equal(["", "rolled back", ""], marks);
+    }
+
+    [Fact]
+    public void The_reason_that_a_dialog_gives_is_read_in_the_readers_language()
+    {
+        var form = new VerbForm(new TextBook<Strings>(), PartVerb.Stop, TopologyPart.Group("lvs"));
+        var why = new ChangeSession(Portal, "web-pair", form).Why;
+        Use("zh-Hans");
+
+        Assert.Equal("Stop lvs", why);
+        Assert.Equal("停止 lvs", Phrasebook.Tell(why));
+    }
+
+    [Fact]
+    public void The_demo_fails_a_check_with_the_command_of_the_README()
+    {
+        Portal.Status = Portal.Status with { Demonstration = true };
+
+        var page = Press(Visit(), "header", "Fail the check of lvs-master…");
+        Assert.Equal("./portal demo stop-web lvs-master", page.Find(".cli pre").TextContent);
+        page.Find(Primary).Click();
+
+        Assert.Equal(["demo stop-web web-pair lvs-master"], Portal.Calls);
+    }
+
+    [Fact]
+    public void The_chart_marks_a_drain_and_each_failed_check_once()
+    {
+        (string, string)[] server = [("service", "http"), ("server", "192.168.2.250:80")];
+        Portal.History.AddRange(
+        [
+            Samples.Event(1, "lvs-master", EventKind.CheckFailed, EventSeverity.Warning, server),
+            Samples.Event(2, "lvs-backup", EventKind.CheckFailed, EventSeverity.Warning, server),
+            Samples.Event(3, "", EventKind.OperatorAction, EventSeverity.Info, ("verb", "drain"), ("target", "http/192.168.2.250:80")),
+            Samples.Event(4, "", EventKind.OperatorAction, EventSeverity.Info, ("verb", "drain"), ("target", "api/192.168.2.250:80")),
+        ]);
+
+        var marks = Visit("services/http").FindAll("[aria-labelledby=traffic] li").Select(mark => mark.TextContent).ToList();
+
+        Assert.Single(marks, mark => mark.EndsWith("lvs-master failed its check", StringComparison.Ordinal));
+        Assert.Single(marks, mark => mark.EndsWith("Drain of lvs-master began", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -179,7 +261,8 @@ public sealed class ClusterPageTests : Circuit
     public void A_viewer_has_only_buttons_that_choose_a_view(string section)
     {
         (Portal.User, Portal.Status) = (new PortalUser("li", Roles.Viewer), Samples.Healthy() with { Demonstration = true });
-        Assert.Empty(Visit(section).FindAll("button:not([aria-pressed], thead button), input[type=checkbox]"));
+        Assert.Empty(Visit(section)
+            .FindAll("button:not([aria-pressed], [popovertarget=problem-sheet], thead button), input[type=checkbox]"));
     }
 
     [Theory]

@@ -92,7 +92,7 @@ public sealed class EditingPageTests : Circuit
     {
         var page = Planned("name: web-pair");
         page.Type("name: web-pair\nnodes:\n  - name: a\n   priority: 1\n");
-        Assert.Equal("Line 4", page.Find(".yaml ~ .problems .state").TextContent);
+        Assert.Equal("Line 4", page.Find(".yaml ~ .problems .pill").TextContent);
         Assert.True(page.Find(".unsaved button.preview").HasAttribute("disabled"));
     }
 

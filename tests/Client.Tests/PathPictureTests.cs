@@ -70,7 +70,7 @@ public sealed class PathPictureTests : Circuit
 
         Assert.Equal("n7", page.Find(".path .nodes a").TextContent);
         Assert.Equal("10.1.0.42", page.Find(".path .servers a").TextContent);
-        Assert.Equal(["13 more", "194 more"], page.FindAll(".path .rest").Select(link => link.TextContent));
+        Assert.Equal(["13 more", "195 more"], page.FindAll(".path .rest").Select(link => link.TextContent));
         Assert.Equal("clusters/web-pair/services/http", page.Find(".servers .rest").GetAttribute("href"));
     }
 

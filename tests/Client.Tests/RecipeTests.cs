@@ -162,6 +162,9 @@ public sealed class RecipeTests : Circuit
         page.Find("[name=Scheduler]").Change("lc");
         page.Find("[name=Check]").Input("/lvs_testpage.html");
         page.Find("[name=Receive]").Input("test Page");
+        page.Find("[name=Interval]").Input("5");
+        page.Find("[name=Timeout]").Input("5");
+        page.Find("[name=Fallback]").Input("127.0.0.1");
         page.Find("[name=Ping]").Input("192.168.2.1, 192.168.2.2");
         page.Find("[name=FailsBack]").Change(true);
         page.Find("[name=SecondPath]").Change(nameof(SecondPath.Link));
@@ -199,6 +202,7 @@ public sealed class RecipeTests : Circuit
         [
             $"{cluster.Quorum} {cluster.Failback} {cluster.Nodes.MaxBy(node => node.Priority)!.Name}",
             $"{service.Address}:{service.Port} {service.Scheduler} {service.Check.Request} {service.Check.Receive}",
+            $"{service.Fallback} {service.Check.IntervalMs} {service.Check.TimeoutMs}",
             .. cluster.Nodes.Select(node => $"{node.Name} {node.Addresses.Single()} {string.Join(' ', node.Roles)}"),
             .. cluster.Paths.Select(path => $"{path.Kind} {path.Interface}"),
             .. cluster.PingGroups.SelectMany(group => group.Addresses),

@@ -58,7 +58,7 @@ public sealed class ServicePageTests : Circuit
 
         var page = Visit("services/http");
 
-        Assert.Equal("served", page.Find("header .pill.good").TextContent);
+        Assert.Equal("VIP reachable", page.Find("header .pill.good").TextContent); // as on Status, because the check only connects
         Assert.Contains("Its client check passes on web1.", page.Find(".evidence").TextContent);
     }
 

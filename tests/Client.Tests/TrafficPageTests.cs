@@ -67,7 +67,7 @@ public sealed class TrafficPageTests : Circuit
     {
         Use(culture);
         Portal.Status = Portal.Status with { Readiness = TrafficSamples.AtRisk };
-        Assert.Equal(headline, Render<Overview>().Find(".readiness .state.warn").TextContent);
+        Assert.Equal(headline, Render<Overview>().Find(".readiness .pill.warn").TextContent);
         var whatIf = Visit("what-if");
         Assert.Contains(remedy, whatIf.Find("[aria-labelledby=readiness] .remedy").TextContent, StringComparison.Ordinal);
     }
@@ -77,7 +77,7 @@ public sealed class TrafficPageTests : Circuit
     {
         Portal.Status = Portal.Status with { Readiness = new(FailoverReadiness.Survives, 5, 5, []) { Outdated = true } };
         var page = Visit("what-if");
-        Assert.Contains("unknown", page.Find(".readiness .state").ClassList, StringComparer.Ordinal);
+        Assert.Contains("unknown", page.Find(".readiness .pill").ClassList, StringComparer.Ordinal);
     }
 
     private IRenderedComponent<ServicePage> Service() =>

@@ -77,7 +77,7 @@ public sealed class StoryTests(Demonstration demonstration)
         await Demonstration.UntilAsync(() => demonstration.Api.GetFromJsonAsync<JsonNode>("clusters/lvs-dr-pair/readiness"),
             readiness => (string?)readiness!["word"] == "survives", "the demo has no single point of failure");
         await demonstration.Lab.DemoAsync(CancellationToken.None, "stop-web", "web1");
-        await Assertions.Expect(session.Page.Locator("section:has(#problems)"))
+        await Assertions.Expect(session.Page.Locator("#problem-sheet"))
             .ToContainTextAsync("192.168.2.252", new() { Timeout = 60_000 });
         await demonstration.AnswersComeFromAsync("lvs-backup lvs-master web2");
         await demonstration.Lab.DemoAsync(CancellationToken.None, "start-web", "web1"); // its next check brings it back

@@ -47,7 +47,8 @@ public sealed class ReadmeTests(ITestOutputHelper output)
 
         Run(Readme("./portal demo kill"));
         await ServedByAsync(visit, "lvs-backup", "Failed over to lvs-backup lvs-master is lost. Clients are served");
-        await visit.SeesAsync("main", "192.168.2.254 moved from lvs-master to lvs-backup");
+        await visit.SeesAsync(".path .nodes .active:has(.vip)", "lvs-backup");
+        await visit.SeesAsync(".verdict", "Downtime:");
         await visit.PictureAsync("after");
 
         await visit.PressAsync("Power on lvs-master…");

@@ -101,11 +101,12 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, DraftRev
         var (vips, served) =
             (Vips(view.Status.Topology.Groups.SelectMany(g => g.Resources)), Vips(delta.Before.Groups.SelectMany(InService)));
         var later = Directed(delta.After).ToLookup(held => IpvsCompiler.Key(held.Service));
+        var namesakes = Directed(delta.After).Select(held => held.Service).ToLookup(service => service.Name, StringComparer.Ordinal);
         foreach (var (service, group) in Directed(delta.Before).DistinctBy(held => held.Service.Name, StringComparer.Ordinal))
         {
             var (next, nextGroup) = later[IpvsCompiler.Key(service)].FirstOrDefault();
             var what = service.Address is { } address ? Served.Vip(IPAddress.Parse(address)) : Served.Group(group);
-            var impact = next is null ? Stop(service, group, $"{Subject(ImpactKind.Service, service.Name)} stops.")
+            var impact = next is null ? Stop(service, group, Departure(service, namesakes[service.Name]))
                 : Of(ImpactKind.Service, service.Name, group, what, service.Address is null ? Served.Group(nextGroup) : what,
                     WithoutServers(service, group));
             var health = view.HealthOf(service.Name);
@@ -131,6 +132,17 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, DraftRev
                 yield return isMove ? WithUntestedServers(WithConnections(impact, nextGroup), service, next!) : impact;
             }
         }
+    }
+
+    /// <summary>A service that gets another address or port stops for its present clients.</summary>
+    private static Sentence Departure(VirtualService service, IEnumerable<VirtualService> namesakes)
+    {
+        var subject = Subject(ImpactKind.Service, service.Name);
+        if (service.Address is null || namesakes.FirstOrDefault() is not { Address: not null } next || Endpoint(next) == Endpoint(service))
+            return $"{subject} stops.";
+        return $"{subject} stops at {Endpoint(service)}. Its clients must use {Endpoint(next)} instead.";
+
+        static string Endpoint(VirtualService one) => new IPEndPoint(IPAddress.Parse(one.Address!), one.Port).ToString();
     }
 
     private Impact WithUntestedServers(Impact move, VirtualService service, VirtualService next)

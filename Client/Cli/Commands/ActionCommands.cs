@@ -34,7 +34,7 @@ internal static class ActionCommands
     private static Command Demonstration()
     {
         var verb = new Argument<string>("verb") { Description = "What happens to the node." }
-            .AcceptOnlyFromAmong("kill", "start", "cut", "plug", "kill-agent");
+            .AcceptOnlyFromAmong("kill", "start", "cut", "plug", "kill-agent", "stop-web", "start-web");
         var node = ActionVerb.Node.AsArgument();
         return Session.Run(new Command("demonstration", "Cause or repair a fault in the demo cluster.") { verb, node }, async session =>
         {

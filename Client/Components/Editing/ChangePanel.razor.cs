@@ -30,7 +30,9 @@ public sealed partial class ChangePanel
 
     private bool MayApply => !_busy && Draft.Theirs is null && IsPlanned && _review!.MayProceed;
 
-    private string Why => string.IsNullOrWhiteSpace(Draft.Why) ? L.Say("Topology_UsualWhy") : Draft.Why.Trim();
+    private static string UsualWhy => Sentence.Text($"Edit the topology");
+
+    private string Why => string.IsNullOrWhiteSpace(Draft.Why) ? UsualWhy : Draft.Why.Trim();
 
     private string DraftNote => Draft switch
     {

@@ -14,6 +14,7 @@ public sealed partial class ActionDialog
     private Advice? _advice;
     private PlanReview? _review;
     private PortalError? _error;
+    private FormProblems _names = FormProblems.None;
     private bool _isPlanning;
     private int _asked;
 
@@ -57,6 +58,7 @@ public sealed partial class ActionDialog
         if (asked != _asked)
             return; // another button was pressed meanwhile, and the dialog is about that
         (_isPlanning, _review, _error) = (false, plan is null ? null : PlanReview.Of(plan), plan?.Error ?? error);
+        _names = plan?.Value?.Problems.Count > 0 ? FormProblems.Naming(Page.Status?.Topology) : FormProblems.None;
         // A refusal opens the dialog too, because the button may be far from the top of the page.
         if (advice.Grade == Grade.AtOnce && (!isHarmless || error is not null))
             _dialog?.Show();

@@ -39,7 +39,7 @@ public static class CliCommand
         "--seconds", step.Seconds.ToString(CultureInfo.InvariantCulture),
     ]);
 
-    public static string Demonstration(string cluster, string verb, string? node) => Line(cluster, "", ["demonstration", verb, node]);
+    public static string Demonstration(string verb, string node) => $"./portal demo {verb} {Quote(node)}";
 
     public static string Delete(string cluster) => Join(["delete", "cluster", cluster, "--force"]);
 

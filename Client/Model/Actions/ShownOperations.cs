@@ -18,8 +18,12 @@ internal static class ShownOperations
 
     /// <summary>The last success and the last failure, so that a series of actions does not fill the screen.</summary>
     private static IEnumerable<ClusterOperation> JustEnded(ClusterStatus status, DateTimeOffset now) => status.Operations
-        .Where(operation => now - operation.EndedAt < AfterTheirEnd)
+        .Where(operation => now - operation.EndedAt < AfterTheirEnd && !IsOvertaken(operation, status))
         .OrderByDescending(operation => operation.EndedAt).DistinctBy(operation => operation.State == OperationState.Done);
+
+    /// <summary>After a later change, the Undo of a success would be taken for that of the change.</summary>
+    private static bool IsOvertaken(ClusterOperation operation, ClusterStatus status) =>
+        operation.State == OperationState.Done && operation.Revision < status.Cluster.Revision;
 
     /// <summary>A user who has looked away must learn that the last change is not in force.</summary>
     private static IEnumerable<ClusterOperation> RolledBack(ClusterStatus status, DateTimeOffset now) => status.Operations

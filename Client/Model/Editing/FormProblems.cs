@@ -23,6 +23,10 @@ public sealed class FormProblems
         return new(DocumentEditor.Read(json), [.. problems.Where(p => p.Severity == "error")]);
     }
 
+    /// <summary>For a dialog without fields, whose plan only needs the names of the entries.</summary>
+    public static FormProblems Naming(ClusterTopology? topology) =>
+        topology is null ? None : new(DocumentEditor.Read(CanonicalJson.Write(topology)), []);
+
     /// <summary>A form's user never sees the text whose lines the parser counts.</summary>
     public static ValidationProblem WithoutLine(ValidationProblem problem) =>
         problem.Said is { Template: "Line {0}, column {1}: {2}" } said && said.Arguments.Last() is Sentence rest

@@ -1,4 +1,3 @@
-using ClusterPortal.Client.Model.Map;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -18,6 +17,9 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
 
     /// <value>It is a warning so new that the next report may end it.</value>
     public bool MayPass { get; private init; }
+
+    /// <value>The title already says where the group went.</value>
+    public bool NamesMove { get; private init; }
 
     public static Headline Of(ClusterView view, DateTimeOffset now, IStringLocalizer words)
     {
@@ -41,17 +43,12 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         var (verdict, cause) = (view.Verdict, view.LeadingCause);
         if (IsInstalling(view))
             return new(verdict.Grade, words.Say("Headline_Installed", verdict.Data), words.Say("Headline_StartsItself"), cause, null);
-        if (IsOnlyPatching(view))
-        {
-            var title = words.Say("Headline_Away", ("node", cause!.Problem.Subject));
-            return new(verdict.Grade, title, $"{words.Say("Headline_AwayText")} {Clients(view, words)}", Cause: null, Move: null);
-        }
-
         var last = LastMove(view.Status.Failovers);
         if (last is not null && IsResult(view, last, cause) && !IsBefore(view, last, cause))
         {
             var why = words.Say("Headline_" + cause!.Problem.Code, ("node", last.From));
-            return new(verdict.Grade, words.Say("Headline_FailedOver", ("node", last.To)), $"{why} {Clients(view, words)}", cause, last);
+            var title = words.Say("Headline_FailedOver", ("node", last.To));
+            return new(verdict.Grade, title, $"{why} {Clients(view, words)}", cause, last) { NamesMove = true };
         }
 
         var fact = HeadlineFacts.Of(view, words);
@@ -72,11 +69,6 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
                 || cause?.Problem.Code is ProblemCode.AgentAway or ProblemCode.ServersUnreachable),
         };
     }
-
-    private static bool IsOnlyPatching(ClusterView view) =>
-        view is { Verdict.Grade: "warn", LeadingCause.Problem: { Code: ProblemCode.NodeLost } lost }
-        && NodeStanding.HasLeft(view.Status, lost.Subject)
-        && view.Problems.Count(problem => problem.Code == ProblemCode.NodeLost) == 1 && !view.Problems.Any(IsGrave);
 
     private static bool IsInstalling(ClusterView view) =>
         view.Verdict.Word == VerdictWord.WaitingForAgents && view.Problems.Any(problem => problem.Code == ProblemCode.WaitingForAgents);
@@ -107,6 +99,7 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
     private static bool IsResult(ClusterView view, FailoverStory last, RootCause? cause) =>
         MoveView.IsFault(last.Cause) && last.To is not null && last.To != last.From && view.OwnerOf(last.Group) == last.To
         && cause is { Problem: { Code: ProblemCode.NodeLost or ProblemCode.NodePartitioned } lost } && lost.Subject == last.From
+        && !ProblemWords.IsPlannedAbsence(lost)
         && !view.Problems.Any(IsGrave) && !view.Verdict.Data.ContainsKey("previousRule") && !view.Verdict.Data.ContainsKey("ipvs");
 
     private static bool LosesRequests(ClusterView view) => view.Gaps.Select(gap => gap.Group).Distinct(StringComparer.Ordinal)
@@ -123,8 +116,6 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
             return "";
         return LosesRequests(view) ? words.Say("Headline_ProbeWaits")
             : view.Problems.Any(problem => problem.Code == ProblemCode.ServerLost) ? words.Say("Headline_SomeFail")
-            : view.Evidence.ContainsKey("evidence") && !view.Verdict.Data.ContainsKey("address")
-                ? $"{words.Say("Headline_VipUp")} {words.Clients(view.Evidence)}" // that sentence needs a subject
             : words.Clients(view.Evidence);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
         if (!_view.Groups.Any(HasVip))
             return [];
         var wanted = _view.Groups.Where(group => group.IsWanted && group.Addresses.Any()).ToList();
-        var level = LevelOf(wanted);
+        var level = _view.Levels.OfCluster();
         var rate = services.Sum(service => service.Rate);
         var hasTraffic = rate > 0 && level >= ServiceLevel.Partial;
         var title = hasTraffic ? new Phrase("Path_Rate", ("n", Ages.Short((ulong)rate))) : new("Path_Clients");
@@ -58,15 +58,6 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
     private static bool HasVip(GroupView group) => group.Declared.Resources.Any(resource => resource is IpResource);
 
     private static bool Owns(string node, GroupView group) => group.Owners.Contains(node, StringComparer.Ordinal);
-
-    private ServiceLevel LevelOf(List<GroupView> groups)
-    {
-        var levels = groups.Select(group => _view.Levels.Now(group.Name)).DefaultIfEmpty(ServiceLevel.Unmeasured).ToList();
-        var hasLiveService = services.Exists(service => service is { Grade: not "bad", Rate: > 0 });
-        var lacksOnlySome = hasLiveService && services.Exists(service => service.Grade == "bad");
-        var isMixed = levels.Min() < ServiceLevel.Partial && (lacksOnlySome || levels.Max() >= ServiceLevel.Reachable);
-        return isMixed ? ServiceLevel.Partial : levels.Min();
-    }
 
     private PathBox Node(NodeStatus node)
     {

@@ -13,7 +13,7 @@ public sealed class PathLayout
     private const int Gap = 10;
 
     /// <summary>With this height the Status page still fits a window of 900 pixels.</summary>
-    private const int MostHeight = 376;
+    private const int MostHeight = 330;
 
     private const int MoreLinkHeight = 24;
     private const int ThinnestLine = 2;

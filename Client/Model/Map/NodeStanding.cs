@@ -13,19 +13,16 @@ public static class NodeStanding
             return OwnWord(report, status.Topology.Nodes.Any(one => one.Name == node.Name && one.OutOfService is not null));
         if (view.IsSeenByPeers(node.Name))
             return ("warn", "agent-away");
+        if (view.Problems.Any(problem => problem.Subject == node.Name && ProblemWords.IsPlannedAbsence(problem)))
+            return ("warn", "away");
         // A portal that has restarted has no report of a node that is down.
         if ((view.Reports.Count > 0 && node.Report is not null)
             || view.Problems.Any(problem => problem.Code == ProblemCode.NodeLost && problem.Subject == node.Name))
-            return HasLeft(status, node.Name) ? ("warn", "away") : ("bad", "silent");
+            return ("bad", "silent");
         if (!node.Enrolled)
             return ("unknown", "not-enrolled");
         return ("unknown", node.Report is null ? "never" : "stale");
     }
-
-    /// <summary>It was taken out of service, and last reported no running group. So it is expected to be switched off.</summary>
-    public static bool HasLeft(ClusterStatus status, string node) =>
-        status.Topology.Nodes.Any(one => one.Name == node && one is { OutOfService: not null, Standby: true })
-        && !status.Nodes.Any(one => one.Name == node && one.Report?.Groups.Any(group => group.State != GroupState.Stopped) == true);
 
     public static IReadOnlyList<string> GradesOf(ClusterStatus status, DateTimeOffset now) =>
         [.. status.Nodes.Select(node => Of(status, node, now).Grade)];

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model.Editing.Forms;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Recipes;
@@ -8,8 +9,11 @@ public class LvsRecipe : Recipe
     private static readonly RecipeField Port = new("Port", "/virtualServices/web/port") { Default = "80" };
     private static readonly RecipeField Gateway = new("Gateway", "*/resources/gateway/*", "198.51.100.1/24");
     private static readonly RecipeField ServerPort = new("ServerPort", "*/realServers/*/port", "8080") { Optional = true };
-    private static readonly RecipeField Check = new("Check", "*/check/*") { Default = "/", Optional = true };
+    private static readonly RecipeField Check = new("Check", "*/check/request") { Default = "/", Optional = true };
     private static readonly RecipeField Receive = Option("Receive", "*/check/receive", "OK");
+    private static readonly RecipeField Interval = Option("Interval", "*/check/intervalMs", "10");
+    private static readonly RecipeField Timeout = Option("Timeout", "*/check/timeoutMs", "5");
+    private static readonly RecipeField Fallback = Option("Fallback", "*/fallback/*", "127.0.0.1");
     private static readonly RecipeField Sync = Option("Sync", "*/syncDaemon/*", "eth0");
     private static readonly RecipeField Ping = Option("Ping", "/pingGroups/*", "192.0.2.1");
 
@@ -23,7 +27,10 @@ public class LvsRecipe : Recipe
     public override bool HasServers => true;
 
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) =>
-        [RecipeField.Vip, Port, .. NatQuestions(answers), Scheduler, Check, .. CheckQuestions(answers), Sync, Ping];
+    [
+        RecipeField.Vip, Port, .. NatQuestions(answers), Scheduler, Check, .. CheckQuestions(answers), Interval, Timeout, Fallback,
+        Sync, Ping,
+    ];
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster)
     {
@@ -38,7 +45,8 @@ public class LvsRecipe : Recipe
             Address = vip.Address,
             Port = Number(answers.Get(Port)),
             Scheduler = answers.Get(Scheduler),
-            Check = CheckOf(answers),
+            Check = Timed(CheckOf(answers), answers),
+            Fallback = FallbackOf(answers),
             RealServers =
             [
                 .. Servers(answers).Select(s => new RealServer
@@ -69,6 +77,19 @@ public class LvsRecipe : Recipe
         var check = new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = answers.Get(Check) };
         return answers.Get(Receive).Length == 0 ? check : check with { Receive = answers.Get(Receive) };
     }
+
+    private static HealthCheck Timed(HealthCheck check, RecipeAnswers answers) => check with
+    {
+        IntervalMs = Milliseconds(answers.Get(Interval), check.IntervalMs),
+        TimeoutMs = Milliseconds(answers.Get(Timeout), check.TimeoutMs),
+    };
+
+    /// <summary>A mistyped number becomes -1, which the topology's rules report at its field.</summary>
+    private static int Milliseconds(string seconds, int usual) =>
+        seconds.Length == 0 ? usual : Number(AnswerText.ToValue(seconds, AnswerKind.Seconds)?.ToJsonString() ?? "");
+
+    private static FallbackServer? FallbackOf(RecipeAnswers answers) =>
+        answers.Get(Fallback) is { Length: > 0 } address ? new(address, Number(answers.Get(Port)), answers.Forwarding) : null;
 
     private static PingGroup[] PingGroupsOf(RecipeAnswers answers)
     {

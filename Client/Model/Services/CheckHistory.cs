@@ -1,4 +1,3 @@
-using System.Data.Common;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Model.Services;
@@ -18,16 +17,11 @@ public sealed class CheckHistory
         var isNew = await _day.FollowAsync(portal, (cluster, service, (int)ServerHistory.Shown.TotalHours, null, past), now);
         if (!isNew || _day.History is not { } day)
             return;
-        try
-        {
-            var failed = await portal.Events(cluster, new(Kind: EventKind.CheckFailed, At: past));
-            var recovered = await portal.Events(cluster, new(Kind: EventKind.CheckRecovered, At: past));
-            _events = [.. failed.Events, .. recovered.Events];
-            _observed = day.RealServers;
-        }
-        catch (Exception e) when (e is DbException || e.InnerException is DbException)
-        {
-            // The page's frame says that the database is away. The time since the last reading is drawn as "no data".
-        }
+
+        // While the database is away, the time since the last reading is drawn as "no data".
+        if ((await portal.ServerEvents(cluster, past)).Value is not { } events)
+            return;
+        _events = events;
+        _observed = day.RealServers;
     }
 }

@@ -16,7 +16,8 @@ internal static class Wording
     public static string Of<T>(T value) where T : struct, Enum =>
         value is OperationState.RolledBack ? "rolled-back" : value.ToString().ToLowerInvariant();
 
-    public static string Title(Verdict verdict) => Find($"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("clients")}")
+    public static string Title(Verdict verdict) => Find($"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("variant")}")
+        ?? Find($"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("clients")}")
         ?? Find($"Verdict_{verdict.Word}_Title") ?? verdict.Word;
 
     public static string Title(MoveView move) =>

@@ -34,7 +34,12 @@ internal static class NodeRules
     {
         var report = view.ReportOf(node);
         if (report is null || Coordination.HasWithdrawn(report))
-            return report is null && partition.Contains(node) && !view.IsUnresponsive(node) ? null : Lost(view, node);
+        {
+            if (report is null && partition.Contains(node) && !view.IsUnresponsive(node))
+                return null;
+            return HasLeft(view, node) ? Offline(view, node) : Lost(view, node);
+        }
+
         if (report.IsObserving())
         {
             return partition.Contains(node) ? null : new(ProblemCode.NodeObserving, Warning, SubjectKind.Node, node,
@@ -56,6 +61,20 @@ internal static class NodeRules
                 ProblemRemedies.RestoreHeartbeats)
             { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.Drill, NodeWarning.NoKeys, NodeWarning.LeftOver) };
     }
+
+    /// <summary>The node was taken out of service, and its last report shows that it had stopped every group.</summary>
+    private static bool HasLeft(ClusterView view, string node) =>
+        view.Status.Topology.Nodes.Any(one => one.Name == node && one is { OutOfService: not null, Standby: true })
+        && view.Status.Nodes.Any(one => one.Name == node && one.Report?.Groups.All(group => group.State == GroupState.Stopped) == true)
+        && !SignsOfLife(view, node).Any();
+
+    /// <summary>Planned work keeps the code and severity of a loss, because the node's vote is missing all the same.</summary>
+    private static Finding Offline(ClusterView view, string node) => Silent(view, node) with
+    {
+        Message = $"{node} is out of service and offline.",
+        Remedy = ProblemRemedies.ReturnToService(node),
+        Data = [("reason", OperationKind.OutOfService)],
+    };
 
     private static Finding Lost(ClusterView view, string node) => SignsOfLife(view, node).ToList() is [_, ..] signs
         ? Silent(view, node) with

@@ -9,6 +9,7 @@ internal static class VerdictRules
 {
     private const string NodeFault = "node-fault";
     private const string StalledServer = "stalled-server";
+    private const string PlannedAbsence = OperationKind.OutOfService;
 
     /// <summary>
     /// Among problems of one severity. What clients feel comes before a lost node, whose verdict says that they are served.
@@ -17,7 +18,7 @@ internal static class VerdictRules
     [
         ProblemCode.RevisionUnknown, ProblemCode.WaitingForAgents, ProblemCode.ClusterSilent, ProblemCode.Observing,
         ProblemCode.AddressTwice, ProblemCode.GroupTwice, ProblemCode.NoQuorum, ProblemCode.AddressNowhere, ProblemCode.ServerLost,
-        ProblemCode.NodeLost, NodeFault, ProblemCode.NoCoordinator, ProblemCode.ServiceDead, ProblemCode.GroupBlocked,
+        ProblemCode.NodeLost, PlannedAbsence, NodeFault, ProblemCode.NoCoordinator, ProblemCode.ServiceDead, ProblemCode.GroupBlocked,
         ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NotServed, ProblemCode.NodePartitioned,
         ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
         ProblemCode.GroupIncomplete, ProblemCode.PingLost, StalledServer, ProblemCode.AgentAway, ProblemCode.TableDrift,
@@ -113,10 +114,14 @@ internal static class VerdictRules
             ProblemCode.AddressNowhere,
         { Code: ProblemCode.ConditionFailed } when problem.Nodes.Any(view.Group(problem.Data["group"])!.Owners.Contains) =>
             ProblemCode.ServerLost,
+        _ when ProblemWords.IsPlannedAbsence(problem) =>
+            view.Problems.Any(IsFeltByClients) ? ProblemCode.NotBalanced : PlannedAbsence,
         { Code: ProblemCode.NodeLost, Causes.Count: > 0 } => ProblemCode.NotBalanced, // its cause says more
         { Code: ProblemCode.NotServed } when ServedView.IsExplained(view, problem) => ProblemCode.NotBalanced,
         _ => problem.Code,
     });
+
+    private static bool IsFeltByClients(ClusterProblem problem) => problem.Code == ProblemCode.PartlyServed;
 
     private static bool IsServedByUnheardPeer(ClusterView view, ClusterProblem down) =>
         view.Served.OfGroup(down.Subject) is { State: ServedState.Served }
@@ -148,8 +153,7 @@ internal static class VerdictRules
                 (ProblemCode.AddressNowhere, [("address", address), ("group", subject)]),
             ProblemCode.GroupBlocked when data["waiting"] == WaitReasons.Cleanup => Degraded("group-failed", ("what", subject), nodes),
             ProblemCode.GroupDown or ProblemCode.GroupBlocked => Degraded("group-nowhere", ("what", subject)),
-            ProblemCode.ServiceDead when data["reason"] == ServiceView.ChecksFail => (problem.Code, [("service", subject)]),
-            ProblemCode.ServiceDead => (problem.Code, [("service", subject), ("reason", data["reason"])]),
+            ProblemCode.ServiceDead => (problem.Code, [.. DeadServices(problem, [.. alike])]),
             ProblemCode.NodePartitioned => (VerdictWord.Split, [nodes]),
             ProblemCode.NotServed when data.TryGetValue("reason", out var why) =>
                 (problem.Code, [("what", why == "stalls" ? subject : data["address"]), ("nodes", data["observers"]), ("reason", why)]),
@@ -158,7 +162,7 @@ internal static class VerdictRules
             ProblemCode.PartlyServed when data.TryGetValue("reason", out var why) => Degraded(why, ("what", subject), nodes),
             ProblemCode.NotServed =>
                 (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),
-            ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),
+            ProblemCode.NodeLost => (problem.Code, [.. AbsentNodes(view, problem), .. Votes(view)]),
             ProblemCode.ServerLost => Degraded(problem.Code, ("what", Some(alike))),
             ProblemCode.ServerDown => ServersDown(view, problem),
             ProblemCode.ConditionFailed when problem.Nodes.Any(node => view.ReportOf(node)!.Conditions.Any(one =>
@@ -167,11 +171,44 @@ internal static class VerdictRules
             ProblemCode.ConditionFailed => Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes),
             ProblemCode.RevisionBehind => Degraded("behind", nodes, ("what", Number(status.Cluster.Revision))),
             ProblemCode.NodeStandby or ProblemCode.GroupPinned when Displaced(view, problem) is { } displaced =>
-                (VerdictWord.OnStandby, displaced),
+                (VerdictWord.OnStandby, [.. displaced, .. SeveralPins(view, problem)]),
             ProblemCode.NotBalanced => (problem.Code, Healthy(view).Data),
             _ when problem.SubjectKind is SubjectKind.Node or SubjectKind.Cluster => Degraded(problem.Code, nodes),
             _ => Degraded(problem.Code, ("what", subject), nodes),
         };
+    }
+
+    private static IEnumerable<(string, string)> DeadServices(ClusterProblem worst, List<string> all)
+    {
+        yield return ("service", worst.Subject);
+        if (worst.Data["reason"] != ServiceView.ChecksFail)
+            yield return ("reason", worst.Data["reason"]);
+        if (all.Count == 1)
+            yield break;
+        yield return ("variant", "several");
+        yield return ("services", Some(all));
+    }
+
+    /// <summary>One sentence names either the lost nodes or those that are off as planned.</summary>
+    private static IEnumerable<(string, string)> AbsentNodes(ClusterView view, ClusterProblem worst)
+    {
+        var isPlanned = ProblemWords.IsPlannedAbsence(worst);
+        var alike = view.Problems.Where(p => p.Code == worst.Code && p.Severity == worst.Severity);
+        yield return ("nodes", Names(alike.Where(p => ProblemWords.IsPlannedAbsence(p) == isPlanned).Select(p => p.Subject)));
+        if (isPlanned)
+            yield return ("variant", PlannedAbsence);
+    }
+
+    /// <summary>A simulated table has a sentence of its own, which a variant would hide.</summary>
+    private static (string, string)[] SeveralPins(ClusterView view, ClusterProblem worst)
+    {
+        if (worst.Code != ProblemCode.GroupPinned || view.Reports.Any(Balancing.IsSimulated))
+            return [];
+        var pins = view.Problems.Where(p => p.Code == worst.Code && p.Severity == worst.Severity);
+        var vips = pins.SelectMany(pin => view.Group(pin.Subject)!.Addresses).ToList();
+        if (vips.Count < 2)
+            return [];
+        return [("variant", "several-pins"), ("addresses", Some(vips)), ("nodes", Names(vips.SelectMany(view.HoldersOf)))];
     }
 
     /// <summary>A server that fails the self-test passes its health check, so one sentence cannot name both kinds.</summary>

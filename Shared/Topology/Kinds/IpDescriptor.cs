@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using System.Net;
 using ClusterPortal.Shared.Topology.Rules;
@@ -46,9 +47,22 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
             findings.Error(at + "/address", "not-a-host-address", $"{ip.Address} is not a valid host address.");
         if (ip.PrefixLength is { } prefix)
             findings.Range(at + "/prefixLength", prefix, 1, AddressForm.IsIpv6(address) ? 128 : 32);
+        if (IsEdgeOfNetwork(address, ip.PrefixLength))
+            findings.Warning(at + "/address", "not-a-host-address",
+                $"{ip.Address} is the network or broadcast address of its /{ip.PrefixLength}. Clients there may not reach it.");
         if (ip.Broadcast is not null && AddressForm.Check(ip.Broadcast, at + "/broadcast", findings) is not null
             && AddressForm.IsIpv6(address))
             findings.Error(at + "/broadcast", "no-broadcast", $"IPv6 has no broadcast.");
+    }
+
+    /// <summary>In a /31, both addresses belong to hosts (RFC 3021).</summary>
+    private static bool IsEdgeOfNetwork(IPAddress address, int? prefixLength)
+    {
+        if (AddressForm.IsIpv6(address) || prefixLength is not (>= 1 and <= 30))
+            return false;
+        var hostMask = uint.MaxValue >> prefixLength.Value;
+        var host = BinaryPrimitives.ReadUInt32BigEndian(address.GetAddressBytes()) & hostMask;
+        return host == 0 || host == hostMask;
     }
 
     protected override IpResource WithSecrets(IpResource ip, SecretPlaces.Fields secrets) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Topology.Rules;
 
@@ -13,7 +14,7 @@ internal static class AddressForm
     {
         var address = Parse(text);
         if (!Ambiguous(text, pointer, findings) && address is null)
-            findings.Error(pointer, "not-an-address", $"\"{text}\" is not a valid IPv4 or IPv6 address. Omit the prefix length and port.");
+            findings.Error(pointer, "not-an-address", Mistake(text));
         return address;
     }
 
@@ -30,4 +31,14 @@ internal static class AddressForm
     }
 
     public static bool IsIpv6(IPAddress address) => address.AddressFamily is AddressFamily.InterNetworkV6;
+
+    private static Sentence Mistake(string? text)
+    {
+        var hasSuffix = text is not null && (text.Contains('/', StringComparison.Ordinal) || HasPort(text));
+        if (hasSuffix)
+            return $"\"{text}\" is not a valid IPv4 or IPv6 address. Omit the prefix length and port.";
+        return $"\"{text}\" is not a valid IPv4 or IPv6 address, such as 192.0.2.10 or 2001:db8::10.";
+    }
+
+    private static bool HasPort(string text) => IPEndPoint.TryParse(text, out var endpoint) && endpoint.Port > 0;
 }

@@ -75,6 +75,13 @@ public sealed class FakePortal : IPortal
         return Task.FromResult(new EventPage(found, query.Cursor is null && found.Count > 3 ? "next" : null));
     }
 
+    public Task<Answer<IReadOnlyList<ClusterEvent>>> ServerEvents(
+        string cluster, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Answers.Ok<IReadOnlyList<ClusterEvent>>(
+            History.FindAll(e => e.Kind is EventKind.CheckFailed or EventKind.CheckRecovered or EventKind.OperatorAction)));
+
+    public List<RevisionInfo> LaterRevisions { get; } = [];
+
     public Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(TrafficSamples.AtRisk));
 
@@ -144,6 +151,7 @@ public sealed class FakePortal : IPortal
     public Task<IReadOnlyList<RevisionInfo>> Revisions(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<RevisionInfo>>(
         [
+            .. LaterRevisions,
             new(12, Now.AddHours(-1), "ada", "raise web1", new string('a', 64), 1),
             new(11, Now.AddDays(-1), "ada", "import", new string('b', 64), 42),
         ]);
@@ -157,7 +165,11 @@ public sealed class FakePortal : IPortal
     public Task<TopologyDocument> Topology(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult(Others.Find(s => s.Cluster.Name == cluster) is { } other ? new TopologyDocument(CanonicalJson.WriteIndented(other.Topology), other.Cluster.ETag, other.Cluster.Revision) : Document);
 
-    public Task<Answer<TopologyPlan>> Plan(string cluster, string document, CancellationToken cancellationToken = default) => Give($"plan {cluster}", PlanToGive);
+    public Task<Answer<TopologyPlan>> Plan(string cluster, string document, CancellationToken cancellationToken = default) =>
+        Give($"plan {cluster}", PlanOf?.Invoke(document) ?? PlanToGive);
+
+    /// <value>The plan of a document, where it is not <see cref="PlanToGive"/>.</value>
+    public Func<string, TopologyPlan?>? PlanOf { get; init; }
 
     public Task<Answer<TopologyPlan>> PlanCreation(string document, CancellationToken cancellationToken = default) =>
         Task.FromResult(new Answer<TopologyPlan>(PlanToGive, null));

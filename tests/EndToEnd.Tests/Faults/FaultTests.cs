@@ -91,6 +91,7 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
         await PressAsync(group, "Stop…", new("", Reality.Unanswered));
         await PressAsync(group, "Start…", new(Lab.Master, All));
         await PressAsync(_tabs["nodes"].Locator("#nodes tr:has-text('lvs-master')"), "Standby…", new(Lab.Backup, All));
+        await _tabs["map"].Locator(".verdict a.remedy").ClickAsync();
         await PressAsync(_tabs["map"].Locator("section:has(> #problems)"), "Bring online", new(Lab.Master, All));
         await PressAsync(web2, "Drain", new(Lab.Master, Others), asks: false);
         await PressAsync(web2, "End draining", new(Lab.Master, All), asks: false);

@@ -15,7 +15,7 @@ public static class Showcase
 
     public static FakePortal Portal()
     {
-        var topology = Samples.Topology() with { Timing = Fast };
+        var topology = Addressed(Samples.Topology()) with { Timing = Fast };
         var portal = new FakePortal
         {
             Status = Samples.FailedOver() with
@@ -29,6 +29,7 @@ public static class Showcase
             Files = [new("topology.json", "{}") { Said = [$"Health checks, and what happens when one fails: a dead server stays in the table."] }],
             Report = ImportSamples.Report(),
             PlanToGive = Plan(),
+            PlanOf = document => PlanOfAddition(topology, CanonicalJson.Read(document)),
             Prediction = Prediction(),
             Presets = [new("firewall", [new("whole", [], 20), new("cuts", [new("web1", "web2")], 20)])],
         };
@@ -49,8 +50,32 @@ public static class Showcase
         Nodes = [.. status.Nodes.Select(n => n.Name != "lvs-master" ? n : n with { Report = n.Report! with { Table = n.Report.Table with { Drift = ["192.168.2.254:80, server 192.168.2.250:80: weight is 5, wanted 0"] } } })],
     };
 
-    private static ClusterStatus Named(ClusterStatus status, string name) =>
-        status with { Cluster = status.Cluster with { Id = Guid.NewGuid(), Name = name }, Topology = status.Topology with { Name = name } };
+    private static ClusterStatus Named(ClusterStatus status, string name) => status with
+    {
+        Cluster = status.Cluster with { Id = Guid.NewGuid(), Name = name },
+        Topology = Addressed(status.Topology) with { Name = name },
+    };
+
+    /// <summary>With their addresses, the sample's voters are recognised as its real servers.</summary>
+    private static ClusterTopology Addressed(ClusterTopology topology)
+    {
+        return topology with { Nodes = [.. topology.Nodes.Select(WithAddress)] };
+
+        static Node WithAddress(Node node) => node switch
+        {
+            { Name: "web1", Addresses: [] } => node with { Addresses = [new("eth0", "192.168.2.252")] },
+            { Name: "web2", Addresses: [] } => node with { Addresses = [new("eth0", "192.168.2.253")] },
+            _ => node,
+        };
+    }
+
+    /// <summary>A new service interrupts nothing. Any other change gets the plan with every kind of warning.</summary>
+    private static TopologyPlan PlanOfAddition(ClusterTopology before, ClusterTopology draft)
+    {
+        if (draft.VirtualServices.Count != before.VirtualServices.Count + 1)
+            return Plan();
+        return new([], [new("/virtualServices/" + draft.VirtualServices[^1].Name, "added", null, "{}")]);
+    }
 
     private static ClusterEvent Check(double hours, string kind)
     {

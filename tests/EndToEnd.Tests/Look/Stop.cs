@@ -13,6 +13,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("overview", "/"),
         new("overview-past", "/?at=2026-11-21T14:03:48Z"),
         new("map", Pair + "map"),
+        new("problems", Pair + "map#problems", ReopenProblemsAsync),
         new("map-split", "/clusters/split/map"),
         new("map-large", "/clusters/large/map"),
         new("map-pair", "/clusters/pair/map"),
@@ -22,8 +23,8 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("map-table", Pair + "map", page => page.Locator("#now .tabs button").Last.ClickAsync()),
         new("account", Pair + "map", OpenAccountAsync),
         new("sign-in", "/sign-in"),
-        new("map-wide", "/clusters/wide/map"),
-        new("map-many", "/clusters/shops/map"),
+        new("map-wide", "/clusters/wide/map", FitsOneScreenAsync),
+        new("map-many", "/clusters/shops/map", FitsOneScreenAsync),
         new("map-anycast", "/clusters/anycast/map"),
         new("map-blind", "/clusters/blind/map"),
         new("portal-lost", Pair + "map", page => page.EvaluateAsync("document.getElementById('components-reconnect-modal').classList.add('components-reconnect-show')")),
@@ -72,6 +73,21 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
     {
         await page.Locator(button).First.ClickAsync();
         await page.Locator("dialog[open]").WaitForAsync();
+    }
+
+    private static async Task ReopenProblemsAsync(IPage page)
+    {
+        await page.Locator("#problem-sheet .close").ClickAsync();
+        await Assertions.Expect(page.Locator("#problems")).ToBeHiddenAsync();
+        await page.Locator(".verdict a.remedy").ClickAsync();
+        await Assertions.Expect(page.Locator("#problems")).ToBeInViewportAsync();
+    }
+
+    private static async Task FitsOneScreenAsync(IPage page)
+    {
+        var excess = await page.EvaluateAsync<int>("() => innerWidth < 1440 ? 0 : document.documentElement.scrollHeight - innerHeight");
+        if (excess > 0)
+            await page.EvaluateAsync("excess => console.error(`Status is ${excess} px higher than the window`)", excess);
     }
 
     private static async Task DrainSelectedAsync(IPage page)

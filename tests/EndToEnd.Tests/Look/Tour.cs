@@ -33,7 +33,7 @@ public sealed class Tour(Uri portal, string folder)
           if (root.clientWidth >= 1200)
             for (const wide of document.querySelectorAll('main .scroll'))
               if (wide.checkVisibility() && wide.scrollWidth > wide.clientWidth + 1) found.push(`cut off at the right: ${wide.getAttribute('aria-label') ?? wide.getAttribute('aria-labelledby')} by ${wide.scrollWidth - wide.clientWidth} px`);
-          for (const control of document.querySelectorAll('main button, main .button, main .tag, main .state'))
+          for (const control of document.querySelectorAll('main button, main .button, main .tag, main .pill'))
             if (box(control).width > 0 && control.scrollWidth > control.clientWidth + 2 && getComputedStyle(control).display !== 'inline') found.push('text beyond its edge: ' + control.textContent.trim().slice(0, 60));
           return found;
         }

@@ -83,7 +83,7 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
         [
             .. requests.Select(request => CliCommand.Action("c", request)), CliCommand.Rollback("c", 3, staged: true, Awkward),
             CliCommand.Drill("c", "firewall"), CliCommand.Drill("c", new DrillStep("cuts", [new("a", "b"), new("a", "c", false)], 30)),
-            CliCommand.Demonstration("c", "kill", "n"), CliCommand.Delete("c"), CliCommand.DeleteUser("ops"),
+            CliCommand.Delete("c"), CliCommand.DeleteUser("ops"),
             CliCommand.UpdateUser("ops", new(Roles.Viewer, ["a", "b"]), changesPassword: true),
         ];
         foreach (var command in commands)

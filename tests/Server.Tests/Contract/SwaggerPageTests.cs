@@ -42,6 +42,19 @@ public sealed class SwaggerPageTests(PortalFixture portal)
         }
     }
 
+    [Fact]
+    public async Task The_status_has_its_headline_in_English_also_for_a_Chinese_browser()
+    {
+        var topology = Samples.Topology(Samples.Name());
+        await portal.CreateAsync(topology);
+        using var admin = portal.Admin();
+        admin.DefaultRequestHeaders.Add("Accept-Language", "zh-Hans");
+
+        var status = await admin.GetFromJsonAsync<JsonObject>($"/api/v1/clusters/{topology.Name}/status");
+
+        Assert.Contains("agents", $"{status!["verdict"]!["summary"]}", StringComparison.Ordinal);
+    }
+
     private static IEnumerable<string> Requests(ApiDocument document) =>
         document.Operations.Select(operation => $"{operation} {operation.Body}");
 

@@ -35,6 +35,17 @@ public sealed class ServiceAnswerTests
     }
 
     [Fact]
+    public void A_service_that_gets_another_port_stops_only_at_the_old_one()
+    {
+        var status = Status(Http, owner: [], standby: []);
+
+        var impacts = new Forecast(status, new(status.Topology, With(Http with { Port = 81 })), null, new()).Predict().Outlook.Impacts;
+
+        Assert.Equal(ImpactEffect.Stop, Assert.Single(impacts).Effect);
+        Assert.Equal("Virtual service http stops at 192.0.2.100:80. Its clients must use 192.0.2.100:81 instead.", impacts[0].Message);
+    }
+
+    [Fact]
     public void A_move_to_a_director_that_reaches_no_real_server_stops_the_service()
     {
         OperationRequest standby = new(OperationKind.Standby, "lb1");

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -13,7 +14,7 @@ public sealed class AddNodeForm(IStringLocalizer words, ClusterTopology topology
 
     public override string Verb => L.Say("AddNode_Verb");
 
-    public override string Why => L.Say("AddNode_Why", ("node", Text("name")));
+    public override Sentence Why => $"Add node {Text("name")}";
 
     public override IEnumerable<Question> Questions() => base.Questions().Prepend(Ask("name", "Ask_HostName") with { IsRequired = true });
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -18,7 +19,7 @@ public sealed class AddResourceForm(IStringLocalizer words, ClusterTopology topo
 
     public override string Verb => L.Say("AddResource_Verb");
 
-    public override string Why => L.Say("AddResource_Why", ("resource", _name), ("group", group));
+    public override Sentence Why => $"Add resource {_name} to {group}";
 
     public override IEnumerable<Question> Questions() =>
     [

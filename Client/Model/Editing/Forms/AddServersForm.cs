@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -18,9 +19,9 @@ public sealed class AddServersForm(IStringLocalizer words, ClusterTopology topol
 
     public override string Verb => L.Say("AddServer_Verb");
 
-    public override string Why => Servers.Picked is [var only]
-        ? L.Say("AddServer_Why", ("server", Servers.LabelOf(only)), ("service", service.Name))
-        : L.Say("AddServer_WhySeveral", ("n", Servers.Picked.Count), ("service", service.Name));
+    public override Sentence Why => Servers.Picked is [var only]
+        ? (Sentence)$"Add real server {Servers.LabelOf(only)} to {service.Name}"
+        : $"Add {Servers.Picked.Count} real servers to {service.Name}";
 
     private bool IsNat => Text("forwarding") == "masq";
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -34,7 +35,7 @@ public sealed class AddServiceForm : ServiceForm, IPicksServers
 
     public override string Verb => L.Say("AddService_Verb");
 
-    public override string Why => L.Say("AddService_Why", ("service", _name));
+    public override Sentence Why => $"Add service {_name}";
 
     public static AddServiceForm Blank(IStringLocalizer words, ClusterTopology topology)
     {

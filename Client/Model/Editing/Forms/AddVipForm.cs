@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -16,7 +17,7 @@ public sealed class AddVipForm(IStringLocalizer words, ClusterTopology topology)
 
     public override string Verb => L.Say("AddVip_Verb");
 
-    public override string Why => L.Say("AddVip_Why", ("address", Text("address")));
+    public override Sentence Why => $"Add VIP {Text("address")}";
 
     public override IEnumerable<Question> Questions()
     {

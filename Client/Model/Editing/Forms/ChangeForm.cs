@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Localization;
 
 namespace ClusterPortal.Client.Model.Editing.Forms;
@@ -18,8 +19,8 @@ public abstract class ChangeForm(IStringLocalizer words, JsonObject entry)
     /// <summary>The text of the button that applies the change.</summary>
     public virtual string Verb => L.Say("Task_Save");
 
-    /// <summary>The reason for the revision, unless the user gives one.</summary>
-    public virtual string Why => Title;
+    /// <summary>The reason for the revision, unless the user gives one. Each reader gets it in their own language.</summary>
+    public virtual Sentence Why => $"Edit the topology";
 
     public virtual string Introduction => "";
 

@@ -31,7 +31,7 @@ public sealed class ChangeSession(IPortal portal, string cluster, ChangeForm for
 
     public string Reason { get; set; } = "";
 
-    public string Why => string.IsNullOrWhiteSpace(Reason) ? form.Why : Reason.Trim();
+    public string Why => string.IsNullOrWhiteSpace(Reason) ? Sentence.Text(form.Why) : Reason.Trim();
 
     public bool IsPlanning { get; private set; }
 

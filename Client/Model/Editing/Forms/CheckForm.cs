@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -9,6 +10,8 @@ public sealed class CheckForm(IStringLocalizer words, ClusterTopology topology, 
     : ChangeForm(words, service.In(topology))
 {
     public override string Title => L.Say("EditCheck_Title", ("service", service.Name));
+
+    public override Sentence Why => $"Change the health check of {service.Name}";
 
     public override string Introduction => L.Say("EditCheck_Text");
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -9,6 +10,8 @@ public sealed class EditServiceForm(IStringLocalizer words, ClusterTopology topo
     : ServiceForm(words, topology, part.In(topology))
 {
     public override string Title => L.Say("Part_Edit_Title", ("name", part.Name));
+
+    public override Sentence Why => $"Edit {part.Name}";
 
     public override IEnumerable<Question> Questions() =>
         Entry.All("realServers").Any() ? [.. Listening(), AskForwarding(), .. Balancing()] : [.. Listening(), .. Balancing()];

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -16,11 +17,14 @@ public sealed class ExcerptForm : ChangeForm
         : base(words, find(DocumentEditor.Read(SparseJson.Write(excerpt))!))
     {
         Title = words.Say("Part_Edit_Title", ("name", name));
+        Why = $"Edit {name}";
         _find = find;
         _text = Yaml.FromJson(Entry.ToJsonString());
     }
 
     public override string Title { get; }
+
+    public override Sentence Why { get; }
 
     public override string Introduction => IsTooLong ? L.Say("Excerpt_TooLong") : "";
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -11,6 +12,8 @@ public sealed class GroupForm(IStringLocalizer words, ClusterTopology topology, 
     private const int Lead = 100;
 
     public override string Title => L.Say("Part_Edit_Title", ("name", part.Name));
+
+    public override Sentence Why => $"Edit {part.Name}";
 
     public override IEnumerable<Question> Questions()
     {

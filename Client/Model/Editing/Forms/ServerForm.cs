@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -8,6 +9,8 @@ namespace ClusterPortal.Client.Model.Editing.Forms;
 public sealed class ServerForm(IStringLocalizer words, ClusterTopology topology, TopologyPart part) : ChangeForm(words, part.In(topology))
 {
     public override string Title => L.Say("Part_Edit_Title", ("name", Opened["name"]?.ToString() ?? part.Name));
+
+    public override Sentence Why => $"Edit {Opened["name"]?.ToString() ?? part.Name}";
 
     public override IEnumerable<Question> Questions() =>
     [

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -15,7 +16,7 @@ public sealed class TimingForm(IStringLocalizer words, ClusterTopology topology)
 
     public override string Introduction => L.Say("EditTiming_Text");
 
-    public override string Why => L.Say("EditTiming_Why");
+    public override Sentence Why => $"Change the timing and failback";
 
     public override string FoldTitle => L.Say("EditTiming_More");
 

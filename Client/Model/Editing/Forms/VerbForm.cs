@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Localization;
 
 namespace ClusterPortal.Client.Model.Editing.Forms;
@@ -8,6 +9,13 @@ namespace ClusterPortal.Client.Model.Editing.Forms;
 public sealed class VerbForm(IStringLocalizer words, PartVerb verb, TopologyPart part) : ChangeForm(words, [])
 {
     public override string Title => L.Say($"Part_{verb}_Title", ("name", part.Name));
+
+    public override Sentence Why => verb switch
+    {
+        PartVerb.Remove => (Sentence)$"Remove {part.Name}",
+        PartVerb.Start => $"Start {part.Name}",
+        _ => $"Stop {part.Name}",
+    };
 
     public override string Verb => Title;
 

@@ -1,0 +1,32 @@
+using System.Globalization;
+using ClusterPortal.Client.Model.Live;
+using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Server.Api;
+
+/// <summary>Gives callers of the API the sentence that the Status page begins with.</summary>
+internal static class VerdictSummary
+{
+    private static readonly TextBook<Strings> Texts = new();
+
+    public static ClusterStatus AddTo(ClusterStatus status)
+    {
+        if (status.Verdict is not { } verdict)
+            return status;
+
+        // The API speaks English, whatever language the caller's browser asks for.
+        var asked = CultureInfo.CurrentUICulture;
+        CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
+        try
+        {
+            var headline = Headline.Of(ClusterView.Of(status), status.At, Texts);
+            return status with { Verdict = verdict with { Summary = $"{headline.Title}. {headline.Text}".TrimEnd() } };
+        }
+        finally
+        {
+            CultureInfo.CurrentUICulture = asked;
+        }
+    }
+}
