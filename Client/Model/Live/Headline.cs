@@ -114,8 +114,13 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         if (view.Verdict is { Grade: "unknown" } or { Word: ProblemCode.Observing } || view.Verdict.Data.ContainsKey("ipvs")
             || (view.Problems.Any(IsGrave) && !view.Verdict.Data.ContainsKey("clients")))
             return "";
-        return LosesRequests(view) ? words.Say("Headline_ProbeWaits")
-            : view.Problems.Any(problem => problem.Code == ProblemCode.ServerLost) ? words.Say("Headline_SomeFail")
-            : words.Clients(view.Evidence);
+        if (LosesRequests(view))
+            return words.Say("Headline_ProbeWaits");
+        if (view.Problems.Any(problem => problem.Code == ProblemCode.ServerLost))
+            return words.Say("Headline_SomeFail");
+
+        // Beside a fault, a list of untested VIPs would bury the news.
+        var isUnverifiedFault = view.Verdict.Grade != "good" && view.Evidence.ContainsKey("unverified");
+        return isUnverifiedFault ? words.Say("Headline_Unverified") : words.Clients(view.Evidence);
     }
 }
