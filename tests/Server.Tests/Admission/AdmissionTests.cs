@@ -36,6 +36,15 @@ public sealed class AdmissionTests(PortalFixture portal) : PlayedCluster(portal)
     }
 
     [Fact]
+    public async Task The_CLI_blames_only_a_flag_that_was_given()
+    {
+        await PostAsync("/actions/standby", new { node = "lb2" });
+
+        await User.FailsAsync(7, "could cause an outage", "out-of-service", "lb1");
+        await User.FailsAsync(7, "--allow none forbids", "out-of-service", "lb1", "--allow", "none");
+    }
+
+    [Fact]
     public async Task Of_two_simultaneous_drains_of_the_last_servers_one_is_refused()
     {
         await using var second = await SecondPortal.BesideAsync(Portal);

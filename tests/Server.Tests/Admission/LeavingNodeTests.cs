@@ -2,16 +2,17 @@ using System.Net;
 
 namespace ClusterPortal.Server.Tests.Admission;
 
-/// <summary>Out-of-service is refused before it changes anything, in words that fit what the caller gave.</summary>
+/// <summary>A node whose group cannot leave is not taken out of service.</summary>
 [Collection(PortalCollection.Name)]
 [Trait("Suite", "extended")]
-public sealed class LeavingNodeTests(PortalFixture portal) : PlayedCluster(portal)
+public sealed class LeavingNodeTests : PlayedCluster
 {
+    public LeavingNodeTests(PortalFixture portal)
+        : base(portal) => Topology = Topology with { Groups = [Topology.Groups[0] with { Unmanaged = true }] };
+
     [Fact]
     public async Task No_consent_overrides_an_obstacle()
     {
-        await PutAsync(Topology with { Groups = [Topology.Groups[0] with { Unmanaged = true }] }, "");
-        await Portal.UntilAsync(Topology.Name, status => status.Nodes.All(node => node.Report!.RevisionNumber == 2));
         var plan = await PostAsync("/actions/plan", new { kind = "out-of-service", node = "lb1" });
 
         foreach (var query in (string[])["allow=stop", $"accept={plan.Body["consent"]}"])
@@ -23,15 +24,6 @@ public sealed class LeavingNodeTests(PortalFixture portal) : PlayedCluster(porta
 
         await User.FailsAsync(7, "could not be switched off", "out-of-service", "lb1");
         await User.FailsAsync(7, "could not be switched off", "out-of-service", "lb1", "--allow", "stop");
-        Assert.Equal(2, Revision);
-    }
-
-    [Fact]
-    public async Task The_CLI_blames_only_a_flag_that_was_given()
-    {
-        await PostAsync("/actions/standby", new { node = "lb2" });
-
-        await User.FailsAsync(7, "could cause an outage", "out-of-service", "lb1");
-        await User.FailsAsync(7, "--allow none forbids", "out-of-service", "lb1", "--allow", "none");
+        Assert.Equal(1, Revision);
     }
 }

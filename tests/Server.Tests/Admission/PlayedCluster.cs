@@ -17,7 +17,7 @@ public abstract class PlayedCluster(PortalFixture portal) : IAsyncLifetime
 
     protected IList<PlayedAgent> Agents { get; } = [];
 
-    protected ClusterTopology Topology { get; } = Samples.Topology(Samples.Name());
+    protected ClusterTopology Topology { get; init; } = Samples.Topology(Samples.Name());
 
     protected string Route => $"/api/v1/clusters/{Topology.Name}";
 
