@@ -35,10 +35,6 @@ public static class Ages
     /// <summary>With its unit: milliseconds below a second, otherwise seconds.</summary>
     public static string Downtime(this IStringLocalizer localizer, double ms) => localizer.Length((long)Math.Round(ms));
 
-    /// <summary>With the word for how it is known.</summary>
-    public static string Downtime(this IStringLocalizer localizer, double? ms, bool isMeasured) => ms is not { } known ? "–"
-        : localizer.Say(isMeasured ? "Incident_Measured" : "Incident_Estimated", ("time", localizer.Downtime(known)));
-
     public static string Length(this IStringLocalizer localizer, long ms)
     {
         var (key, number) = Lengths.Of(ms);

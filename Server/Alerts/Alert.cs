@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -15,25 +16,64 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
     public string Text() => string.Join('\n', Notices switch
     {
         [var only] => [.. Lines, .. Cause(only), .. Details(only)],
-        [{ State: not Notice.Event } first, ..] when Notices.Count == Lines.Count =>
-            [.. Cause(first), Lines[0], .. Details(first), "Also:", .. Shortened([.. Lines.Zip(Notices, Brief).Skip(1)], MostLines)],
+        [{ State: not Notice.Event }, ..] when Notices.Count == Lines.Count => Incident(),
         _ => Shortened(Lines, MostLines).Concat(Notices.Take(1).Select(n => n.Link)),
     });
+
+    /// <summary>The first line. That of a fault also says where its group went, because many read no further.</summary>
+    public string Subject()
+    {
+        if (Notices is not [{ State: Notice.Firing } fault, ..] || Notices.FirstOrDefault(IsMove) is not { } move)
+            return Lines[0];
+        return (fault with { Summary = Sentences([fault.Summary, move.Summary]) }).Headline();
+    }
+
+    /// <summary>A message that ends with a program's output has no full stop of its own.</summary>
+    internal static string Sentences(IEnumerable<string> messages) =>
+        messages.Aggregate((text, next) => text.EndsWith('.') ? $"{text} {next}" : $"{text}. {next}");
 
     internal static IEnumerable<string> Shortened(IReadOnlyList<string> lines, int most) =>
         lines.Count <= most ? lines : lines.Take(most).Append(FormattableString.Invariant($"and {lines.Count - most} more"));
 
     private static string[] Cause(Notice notice) => notice.Cause is { } cause ? ["Cause: " + cause.ReplaceLineEndings(" ")] : [];
 
-    /// <summary>A move keeps its downtime and its link.</summary>
-    private static string Brief(string line, Notice notice) =>
-        notice.To is null ? line : string.Join('\n', Details(notice).Prepend(line));
+    private static bool IsMove(Notice notice) => notice.To is not null;
+
+    /// <summary>The fault, then the moves that it caused, then the rest.</summary>
+    private List<string> Incident()
+    {
+        var others = Lines.Zip(Notices).Skip(1).ToLookup(one => IsMove(one.Second), one => Brief(one.First, one.Second));
+        List<string> text = [Lines[0], .. Cause(Notices[0]), .. Details(Notices[0]), .. Shortened([.. others[true]], MostLines)];
+        if (others[false].Any())
+            text.AddRange(["Also:", .. Shortened([.. others[false]], MostLines)]);
+        return text;
+    }
+
+    /// <summary>An outage keeps its downtime, and a move its link too.</summary>
+    private static string Brief(string line, Notice notice)
+    {
+        if (IsMove(notice))
+            return string.Join('\n', Details(notice).Prepend(line));
+        return notice.DowntimeMs is { } ms ? $"{line} {Downtime(notice, ms)}" : line;
+    }
+
+    private static string Downtime(Notice notice, long ms)
+    {
+        var time = Duration(TimeSpan.FromMilliseconds(ms));
+        return notice switch
+        {
+            { DowntimeBound: DowntimeBounds.AtMost } => $"Downtime: at most {time}",
+            { DowntimeBound: DowntimeBounds.AtLeast } => $"Downtime: at least {time}",
+            { DowntimeMeasured: true } => $"Downtime: {time}, measured",
+            { DowntimeMeasured: false } => $"Downtime: {time}, estimated",
+            _ => $"Downtime: {time}",
+        };
+    }
 
     private static IEnumerable<string> Details(Notice notice)
     {
-        var basis = notice.DowntimeMeasured switch { true => ", measured", false => ", estimated", null => "" };
-        if (notice.DowntimeMs is { } downtime)
-            yield return "Downtime: " + Duration(TimeSpan.FromMilliseconds(downtime)) + basis;
+        if (notice.DowntimeMs is { } ms)
+            yield return Downtime(notice, ms);
         else if (notice.EndedAt is { } end)
             yield return "Lasted: " + Duration(end - notice.StartedAt);
         if (notice.Remedy is { } remedy)

@@ -68,7 +68,7 @@ public static class AlertConditions
             ("item", IsOpenWithoutItem(problem, view) ? null : problem.Item),
             ("severity", problem.Severity == ProblemSeverity.Critical ? Notice.Critical : Notice.Warning),
             ("message", problem.Message), ("remedy", problem.Remedy.Message),
-            ("cause", causes.Count > 0 ? string.Join(' ', causes) : null),
+            ("cause", causes.Count > 0 ? Alert.Sentences(causes) : null),
             ("follows", root is null ? null : ClusterProblem.KeyOf(KindOf(root), root.Subject, root.Item)),
             ("since", problem.Since.ToString("O", CultureInfo.InvariantCulture)),
             ("fault", warning is null ? null : kind), ("warning", warning), ("waiting", problem.Data.GetValueOrDefault("waiting")),

@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -12,7 +13,7 @@ namespace ClusterPortal.Server.Alerts;
 /// </summary>
 public sealed partial class AlertWatch(
     AlertStore store, SilenceStore silences, DeliveryStore deliveries, IAlertWording words, LiveClusters live, Database database,
-    IConfiguration configuration, TimeProvider time, ILogger<AlertWatch> log) : BackgroundService
+    IncidentService incidents, IConfiguration configuration, TimeProvider time, ILogger<AlertWatch> log) : BackgroundService
 {
     /// <summary>The default is longer than agents take to leave a replica that hangs.</summary>
     private readonly int _silence = Seconds(configuration, "Alerts:SilenceSeconds", 45);
@@ -87,12 +88,15 @@ public sealed partial class AlertWatch(
         {
             var (head, now) = (cluster.Head, time.GetUtcNow());
             var leads = alerts[0].Leads();
+            var endsOutage = !open && alerts.Exists(alert => ClientOutcome.IsOutage(alert.Kind));
+            var recorded = endsOutage ? await incidents.OfEachSubjectAsync(cluster, "", at: null, cancellationToken) : [];
             cluster.Happened(await store.SetAsync(head, open && leads ? _notices.WithEffects(head.Name, alerts) : alerts, open,
                 Recipient.KeysOf(head.Topology),
-                stored => open ? _notices.Firing(head.Name, stored)
-                    : _notices.Resolved(head.Name, stored, now.AddSeconds(-_timers[head.Id].SecondsGone(stored))),
+                stored => open ? _notices.Firing(head.Name, stored) : ProblemNotices.AsRecorded(End(stored), recorded),
                 withEvents ? Describing(cluster) : null, cancellationToken));
             return true;
+
+            Notice End(ClusterAlert stored) => _notices.Resolved(head.Name, stored, now.AddSeconds(-_timers[head.Id].SecondsGone(stored)));
         }
         catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
         {
@@ -130,7 +134,7 @@ public sealed partial class AlertWatch(
         return silencing.CoversCluster || isDeploying ? [] :
         [
             .. new FailoverNotices(words).Of(Arrival.Of([.. isStart[true]], cluster.Events, status.Topology), status, silencing),
-            .. new EventNotices(words).Of(isStart[false], earlier),
+            .. new EventNotices(words, ClusterView.Of(status)).Of(isStart[false], earlier),
         ];
     };
 

@@ -1,10 +1,11 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
 /// <summary>Describes events. What several nodes say of one thing is one notice, also across messages.</summary>
-internal sealed class EventNotices(IAlertWording words)
+internal sealed class EventNotices(IAlertWording words, ClusterView view)
 {
     /// <summary>Nodes notice the same fault within these microseconds of each other, by the clock that they share.</summary>
     private const long SameMoment = 10_000_000;
@@ -12,19 +13,42 @@ internal sealed class EventNotices(IAlertWording words)
     /// <param name="earlier">Events that were dealt with before these.</param>
     public IEnumerable<Notice> Of(IEnumerable<ClusterEvent> events, IReadOnlyList<ClusterEvent> earlier)
     {
-        var said = earlier.GroupBy(Topic).ToDictionary(g => g.Key, g => g.MaxBy(e => e.Order)!);
-        foreach (var e in events.OrderBy(e => e.Order))
+        var said = earlier.GroupBy(e => (Topic(e), IsOfStandby(e))).ToDictionary(g => g.Key, g => g.MaxBy(e => e.Order)!);
+        foreach (var e in events.OrderBy(IsOfStandby).ThenBy(e => e.Order))
         {
-            if (said.TryGetValue(Topic(e), out var other) && other.Node != e.Node && Math.Abs((double)e.Order - other.Order) < SameMoment)
+            // What a standby has said does not stand for the director that has the clients.
+            var key = (Topic(e), IsOfStandby(e));
+            if (Repeats(e, said.GetValueOrDefault(key)) || Repeats(e, said.GetValueOrDefault((Topic(e), false))))
                 continue;
-            said[Topic(e)] = e;
+            said[key] = e;
             var id = FormattableString.Invariant($"{e.Cluster}/{e.Kind}/{e.Id}");
             var severity = e.Kind is EventKind.FallbackOff or EventKind.PoolRestored ? Notice.Info : Notice.Warning;
-            yield return new(id, Notice.Event, e.Kind, severity, Topic(e).Subject, $"{e.Node}: {words.English(e)}", e.At)
+            yield return new(id, Notice.Event, e.Kind, severity, Topic(e).Subject, $"{Speaker(e)}: {words.English(e)}", e.At)
             {
                 Link = words.Link(e.Cluster) + "/events",
             };
         }
+    }
+
+    private static bool Repeats(ClusterEvent e, ClusterEvent? other) =>
+        other is not null && other.Node != e.Node && Math.Abs((double)e.Order - other.Order) < SameMoment;
+
+    private bool IsOfStandby(ClusterEvent e)
+    {
+        var service = view.Services.FirstOrDefault(one => one.Declared.Name == e.Data.GetValueOrDefault("service"));
+        if (service?.Director is null || view.Status.Failovers.Any(move => move.From == e.Node && move.StartedAt >= e.At))
+            return false;
+        return service.Director.Node != e.Node && !view.HoldersOf(service.Declared.Address ?? "").Contains(e.Node, StringComparer.Ordinal);
+    }
+
+    private string Speaker(ClusterEvent e)
+    {
+        if (!IsOfStandby(e))
+            return e.Node;
+        var at = view.OnPortalClock(e.Node, e.At);
+        var rollout = view.Status.Operations.FirstOrDefault(one => one.Kind == OperationKind.Apply
+            && one.StartedAt <= at && at <= (one.EndedAt ?? at));
+        return rollout is null ? $"{e.Node} (standby)" : $"{e.Node} (standby, trying {rollout.Subject})";
     }
 
     private static (string Kind, string Subject, string? Part) Topic(ClusterEvent e) => (e.Kind,

@@ -40,6 +40,7 @@ internal sealed class FailoverNotices(IAlertWording words)
             To = story.To,
             DowntimeMs = worst.DowntimeMs is { } ms ? (long)Math.Round(ms) : null,
             DowntimeMeasured = worst.DowntimeMs is null ? null : worst.ClientGapMs is not null,
+            DowntimeBound = worst.DowntimeBound,
             Link = FormattableString.Invariant($"{words.Link(cluster)}/failover/{story.Id}"),
         };
     }

@@ -58,7 +58,7 @@ public sealed class MailSender(MailSettings settings, MailServerStore store)
     private static MimeMessage Message(string from, string to, Alert alert)
     {
         var body = new TextPart("plain") { Text = alert.Text() };
-        var message = new MimeMessage { Subject = $"{alert.Cluster}: {alert.Lines[0]}", Body = body };
+        var message = new MimeMessage { Subject = $"{alert.Cluster}: {alert.Subject()}", Body = body };
         message.From.Add(MailboxAddress.Parse(from));
         message.To.Add(MailboxAddress.Parse(to));
         return message;

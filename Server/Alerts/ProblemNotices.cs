@@ -37,6 +37,20 @@ internal sealed class ProblemNotices(IAlertWording words)
         return firing with { State = Notice.Resolved, EndedAt = end, DowntimeMs = downtime, Remedy = null };
     }
 
+    /// <summary>The end of an outage gives the downtime that the history has for it, which also counts a probe's gaps.</summary>
+    /// <param name="incidents">Those of each group and service.</param>
+    public static Notice AsRecorded(Notice end, IEnumerable<Incident> incidents)
+    {
+        if (end.DowntimeMs is null)
+            return end;
+        var record = incidents.Where(one => one.StartedAt < end.EndedAt && one.EndedAt > end.StartedAt)
+            .Where(one => one.Groups.Concat(one.Services).Contains(end.Subject, StringComparer.Ordinal))
+            .MaxBy(one => one.DowntimeMs);
+        if (record?.DowntimeMs is null)
+            return end;
+        return end with { DowntimeMs = record.DowntimeMs, DowntimeMeasured = record.Measured, DowntimeBound = record.DowntimeBound };
+    }
+
     /// <summary>The first alert stores what is sent with it, because Alertmanager may route it alone and gets it again and again.</summary>
     public List<ClusterAlert> WithEffects(string cluster, List<ClusterAlert> together)
     {

@@ -16,6 +16,9 @@ public sealed record AvailabilitySpan(Guid ClusterId, string Subject, long Id, S
     /// <value>A probe timed it. A move's span without length lost nothing if so; otherwise its downtime is unknown.</value>
     public bool IsMeasured { get; init; }
 
+    /// <value>at-most or at-least if the events show only this bound of the downtime; otherwise null.</value>
+    public string? DowntimeBound { get; init; }
+
     /// <value>The <see cref="FailoverStory.Id"/> of a move; null before 0.5.0.</value>
     public long? FailoverId { get; init; }
 

@@ -74,20 +74,22 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         await excess.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    /// <summary>The cause, with two more members that 0.4.0 ignores.</summary>
+    /// <summary>The cause, with more members, which older portals ignore.</summary>
     private static string? CauseText(AvailabilitySpan span)
     {
         if (span.Cause is null)
             return null;
         var json = JsonNode.Parse(StoredJson.Write(span.Cause))!;
         (json["measured"], json["failover"]) = (span.IsMeasured, span.FailoverId);
+        if (span.DowntimeBound is { } bound)
+            json["bound"] = bound;
         return json.ToJsonString();
     }
 
-    private static (OutageCause? Cause, bool IsMeasured, long? Failover) ReadCause(string text)
+    private static (OutageCause? Cause, bool IsMeasured, long? Failover, string? Bound) ReadCause(string text)
     {
         var (cause, json) = (StoredJson.Read<OutageCause>(text), JsonNode.Parse(text)!);
-        return (cause, (bool?)json["measured"] ?? cause.Code == OutageCause.Probe, (long?)json["failover"]);
+        return (cause, (bool?)json["measured"] ?? cause.Code == OutageCause.Probe, (long?)json["failover"], (string?)json["bound"]);
     }
 
     private async Task<IReadOnlyList<AvailabilitySpan>> QueryAsync(
@@ -95,10 +97,11 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
     {
         await using var command = source.Command(sql, cluster, filter);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-        var (spans, causes) = (new List<AvailabilitySpan>(), new Dictionary<string, (OutageCause?, bool, long?)>(StringComparer.Ordinal));
+        var spans = new List<AvailabilitySpan>();
+        var causes = new Dictionary<string, (OutageCause?, bool, long?, string?)>(StringComparer.Ordinal);
         while (await reader.ReadAsync(cancellationToken))
         {
-            var (cause, isMeasured, failover) = reader.GetValue(6) is not string text ? default
+            var (cause, isMeasured, failover, bound) = reader.GetValue(6) is not string text ? default
                 : causes.TryGetValue(text, out var known) ? known : causes[text] = ReadCause(text);
             spans.Add(new(cluster, reader.GetString(0), reader.GetInt64(1), (ServedState)reader.GetInt32(2),
                 new(reader.GetDateTime(3), TimeSpan.Zero), new(reader.GetDateTime(4), TimeSpan.Zero))
@@ -107,6 +110,7 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
                 Cause = cause,
                 IsMeasured = isMeasured,
                 FailoverId = failover,
+                DowntimeBound = bound,
             });
         }
 

@@ -37,9 +37,13 @@ public sealed record Notice(string Id, string State, string Kind, string Severit
 
     public long? DowntimeMs { get; init; }
 
-    /// <value>Whether a probe measured the downtime of a failover or restart; null for other notices.</value>
+    /// <value>Whether a probe measured the downtime of a failover, restart or recorded outage; otherwise null.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? DowntimeMeasured { get; init; }
+
+    /// <value>at-most or at-least if the events show only this bound of the downtime; otherwise null.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DowntimeBound { get; init; }
 
     public required string Link { get; init; }
 

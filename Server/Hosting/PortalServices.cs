@@ -149,6 +149,7 @@ public static class PortalServices
         services.AddSingleton<SilenceService>();
         services.AddSingleton<RecipientEdits>();
         services.AddSingleton<AlertTest>();
+        services.AddSingleton<RollbackAlert>();
         services.AddHostedService<AlertWatch>();
         services.AddHostedService<AlertSender>();
     }

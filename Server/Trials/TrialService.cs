@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
+using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;
@@ -19,7 +20,8 @@ namespace ClusterPortal.Server.Trials;
 /// gives the revision to more nodes.
 /// </summary>
 public sealed class TrialService(TopologyService topologies, RevisionStore revisions, OperationStore operations, ClusterTurns turns,
-    OperationRunner runner, LiveClusters live, ClusterLoader loader, AgentCommands agents, TimeProvider time) : IResumable
+    OperationRunner runner, LiveClusters live, ClusterLoader loader, AgentCommands agents, RollbackAlert alert, TimeProvider time)
+    : IResumable
 {
     /// <summary>The author of a rollback.</summary>
     private const string Portal = "portal";
@@ -230,6 +232,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                     throw new OperationFailedException(
                         $"Revision {baseline.Revision} caused a failure ({harm}) and could not be rolled back: {error.Message}");
                 TellRolledBack(run, baseline, saved.Value!.Number);
+                if (run.CancelledBy is null)
+                    await alert.SendAsync(run.ClusterId, run.Now, harm.ToString());
                 await MoveBackAsync(run, baseline, saved.Value.Number);
                 return;
             }

@@ -160,6 +160,10 @@ public static class EventKind
     /// <manual section="groups" fields="group, resource, failures, threshold"/>
     public const string GroupRestarting = "group-restarting";
 
+    /// <summary>This resource and those after it stop for a restart on the same node, whatever its reason.</summary>
+    /// <manual section="groups" fields="group, resource"/>
+    public const string GroupInterrupted = "group-interrupted";
+
     /// <summary>A virtual machine is being copied to another node while it runs.</summary>
     /// <manual section="groups" fields="group, target"/>
     public const string MigrationStarted = "migration-started";

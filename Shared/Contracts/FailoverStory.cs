@@ -33,6 +33,9 @@ public sealed record FailoverStory
     /// <value>The measured gap, or without one an estimate from the nodes' events; null: unknown, or the move has not ended.</value>
     public double? DowntimeMs { get; init; }
 
+    /// <value>at-most or at-least if the events show only this bound of the downtime; otherwise null.</value>
+    public string? DowntimeBound { get; init; }
+
     /// <value>The steps so far, in order.</value>
     public IReadOnlyList<FailoverPhase> Phases { get; init; } = [];
 

@@ -11,6 +11,9 @@ public sealed record Incident(DateTimeOffset StartedAt, OutageCause Cause)
     /// <value>The sum of the gaps of the group or service that fared worst; null if it is unknown.</value>
     public long? DowntimeMs { get; init; }
 
+    /// <value>at-most or at-least if the events show only this bound of the downtime; otherwise null.</value>
+    public string? DowntimeBound { get; init; }
+
     /// <value>A probe measured all of the downtime. Otherwise it is estimated from the nodes' events and reports.</value>
     public bool Measured { get; init; }
 

@@ -29,9 +29,11 @@ public sealed class ServiceLevels
         var (open, move) = (gaps.Find(gap => gap.To is null), _view.Moves.FirstOrDefault(one => one.Group == group));
         if (open is not null && (move is not null || _view.Status.At - open.From > Lately / 2))
             return ServiceLevel.Down;
-        var level = move?.IsOutage == true ? ServiceLevel.EstimatedDown : Tested(group);
+        var level = move?.IsOutage == true ? ServiceLevel.EstimatedDown : Tested(group, _outcomes[group]);
         return level > ServiceLevel.Partial && (open is not null || gaps.Count > 1) ? ServiceLevel.Partial : level;
     }
+
+    internal IEnumerable<ClientOutcome> OutcomesOf(string group) => _outcomes[group];
 
     /// <summary>What the clients of all VIPs get now.</summary>
     public ServiceLevel OfCluster()
@@ -41,9 +43,9 @@ public sealed class ServiceLevels
         return levels.Min() < ServiceLevel.Partial && levels.Exists(Answers) ? ServiceLevel.Partial : levels.Min();
     }
 
-    internal ServiceLevel Tested(string group)
+    internal ServiceLevel Tested(string group, IEnumerable<ClientOutcome> outcomes)
     {
-        var level = _outcomes[group].Select(Of).DefaultIfEmpty(ServiceLevel.Unmeasured).Min();
+        var level = outcomes.Select(Of).DefaultIfEmpty(ServiceLevel.Unmeasured).Min();
         if (level < ServiceLevel.Partial && LacksOnlySomeServices(group))
             return ServiceLevel.Partial;
         return level == ServiceLevel.Served && (_view.Reports.Any(Balancing.IsSimulated)

@@ -94,6 +94,26 @@ public sealed class IncidentsPageTests : Circuit
     }
 
     [Fact]
+    public void The_portals_own_rollback_cannot_be_undone()
+    {
+        Portal.MoreIncidents.Add(Gap(5_000) with { Change = new(Samples.Now, "portal", 12, null, null) });
+
+        var row = Assert.Single(Rows(Open()), text => text.Contains("after revision 12 by portal", StringComparison.Ordinal));
+
+        Assert.DoesNotContain("Undo", row, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_bound_and_the_stop_between_two_causes_are_Chinese_too()
+    {
+        Use("zh-Hans");
+        var cause = new OutageCause(OutageCause.Probe, Sentence.Text($"{Sentence.Verbatim("one")}. {Sentence.Verbatim("two")}"));
+        Portal.MoreIncidents.Add(Gap(5_000) with { Cause = cause, DowntimeBound = DowntimeBounds.AtMost });
+
+        Assert.Matches("(?s)one。two.*至多 5", string.Concat(Rows(Open())));
+    }
+
+    [Fact]
     public void An_action_can_be_undone_until_another_follows_on_its_node()
     {
         var standby = new ClusterOperation

@@ -146,6 +146,49 @@ public sealed class LiveViewTests : Circuit
         Assert.Contains((76, 3, ServiceLevel.Down), lane.Runs);
     }
 
+    [Theory]
+    [InlineData(35, false)]
+    [InlineData(10, true)]
+    public void A_probes_gap_is_not_drawn_during_the_first_start(int secondsAgo, bool isDrawn)
+    {
+        var start = Samples.Story() with { Cause = OrderCause.FirstStart, From = null, StartedAt = Samples.Now.AddSeconds(-40) };
+        var gap = new ProbeGap(1, start.Group, Samples.Now.AddSeconds(-secondsAgo - 4), Samples.Now.AddSeconds(-secondsAgo));
+        var status = Samples.Healthy() with { Failovers = [start], Recent = RecentService.None with { Gaps = [gap] } };
+
+        Assert.Equal(isDrawn, SecondsLane.Of(status, Samples.Now)[0].Seconds.Contains(ServiceLevel.Down));
+    }
+
+    [Theory]
+    [InlineData(5, ServiceLevel.Reachable)]
+    [InlineData(70, ServiceLevel.Partial)]
+    public void A_new_service_has_a_minute_to_start_before_it_colours_the_bars(int seconds, ServiceLevel level)
+    {
+        var before = Recorded(Served(Samples.Healthy()), 100);
+        var services = before.Topology.VirtualServices;
+        var topology = before.Topology with { VirtualServices = [.. services, services[0] with { Name = "new", Port = 81 }] };
+        var added = ClusterView.Judged(before with { Topology = topology, At = Samples.Now.AddSeconds(-seconds) }, null);
+
+        var lane = SecondsLane.Of(ClusterView.Judged(added with { At = Samples.Now }, null), Samples.Now)[0];
+
+        Assert.Equal(level, lane.Seconds[^1]);
+    }
+
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(20, 3)]
+    public void Reports_that_overlap_in_a_move_are_not_drawn_as_two_owners(int seconds, int pieces)
+    {
+        var move = Samples.Story();
+        var at = move.StartedAt;
+        var track = new RecentGroup([],
+            [(at.AddSeconds(-9), move.From!), (at, $"{move.From}, {move.To}"), (at.AddSeconds(seconds), move.To!)]);
+        var groups = new Dictionary<string, RecentGroup>(StringComparer.Ordinal) { [move.Group] = track };
+
+        var lane = SecondsLane.Of(Samples.FailedOver() with { Failovers = [move], Recent = new(groups, []) }, Samples.Now)[0];
+
+        Assert.Equal(pieces, lane.Owners!.Count);
+    }
+
     private static ClusterStatus Recorded(ClusterStatus status, int seconds) => ClusterView.Judged(
         status with { Recent = RecentService.None.With(ClusterView.Of(status with { At = Samples.Now.AddSeconds(-seconds) })) }, null);
 

@@ -25,6 +25,15 @@ public sealed class RootCauseTests
         Assert.Equal(("a", ProblemSeverity.Critical, "group-down"), (root.Problem.Key, root.Severity, root.Consequences[0].Key));
     }
 
+    [Fact]
+    public void Two_causes_of_one_outage_are_equally_severe()
+    {
+        var outage = Problem("service-dead", "a", "b") with { Severity = ProblemSeverity.Critical };
+
+        Assert.Equal([ProblemSeverity.Critical, ProblemSeverity.Critical],
+            RootCause.Of([Problem("a"), Problem("b"), outage]).Select(root => root.Severity));
+    }
+
     private static ClusterProblem Problem(string code, params string[] causes) => new()
     {
         Code = code,

@@ -154,10 +154,10 @@ public sealed class FirstWeekTests : IAsyncLifetime, IDisposable
         var active = await ActiveDirectorAsync();
         await _demo.Lab.DemoAsync(CancellationToken.None, "kill", active);
         await _demo.ServedByAsync(Other(active));
-        var figure = Page.Locator(".figure", new() { HasText = "down, estimated" });
+        var figure = Page.Locator(".figure", new() { HasText = "down at most" });
         await Expect(figure).ToContainTextAsync($"{active} to {Other(active)}");
         var downtime = (await figure.Locator("strong").TextContentAsync())!;
-        await Expect(Page.Locator(".verdict")).ToContainTextAsync($"Downtime: {downtime}, estimated");
+        await Expect(Page.Locator(".verdict")).ToContainTextAsync($"Downtime: at most {downtime}");
         await _session.PictureAsync("week-failover");
 
         await figure.ClickAsync();

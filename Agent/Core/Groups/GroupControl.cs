@@ -30,7 +30,11 @@ internal sealed class GroupControl(StepContext step, ClusterConfig cluster, Peer
     }
 
     /// <summary>Stops the resources from this one on, and starts them again.</summary>
-    public void Restart(LocalGroup group, string resource, bool passesOn) => Issue(group.BeginRestart(resource, passesOn, step.Now));
+    public void Restart(LocalGroup group, string resource, bool passesOn)
+    {
+        step.Emit(EventKind.GroupInterrupted, EventSeverity.Debug, ("group", group.Name), ("resource", resource));
+        Issue(group.BeginRestart(resource, passesOn, step.Now));
+    }
 
     /// <summary>Stops the resources beyond so many, and starts those of the others that do not run.</summary>
     public void Resize(LocalGroup group, int count) => Issue(group.BeginResize(count, step.Now));

@@ -16,7 +16,7 @@ internal static class AvailabilityCommand
     {
         var group = new Option<string>("--group") { Description = "Only the VIPs of this group.", HelpName = "name" };
         var service = new Option<string>("--service") { Description = "Only this virtual service.", HelpName = "name" };
-        var limit = Flags.Number("--limit", "outages", ClusterAvailability.MostOutages, "How many outages of each. Default: 20.");
+        var limit = Flags.Number("--limit", "outages", ClusterAvailability.MostOutages, "How many outages to list. Default: 20.");
         var command = new Command("availability", "Show what clients got in the last 30 days, and each outage with its cause.")
         {
             Session.ClusterArgument, group, service, limit,
@@ -25,18 +25,31 @@ internal static class AvailabilityCommand
         {
             var most = session.Args.GetValue(limit) ?? ClusterAvailability.UsualOutages;
             var query = FormattableString.Invariant($"?limit={most}&group={Escaped(group)}&service={Escaped(service)}");
-            var answer = await session.Portal.GetAsync($"{await session.ClusterAsync()}/availability{query}");
-            session.Printer.Print(answer, () => Lines(CliJson.Read<ClusterAvailability>(answer)));
+            var cluster = await session.ClusterAsync();
+            var answer = await session.Portal.GetAsync($"{cluster}/availability{query}");
+            var incidents = session.Printer.IsTable ? await IncidentsAsync(session, cluster, [Escaped(group), Escaped(service)], most) : [];
+            session.Printer.Print(answer, () => Lines(CliJson.Read<ClusterAvailability>(answer), incidents));
 
             string Escaped(Option<string> option) => Uri.EscapeDataString(session.Args.GetValue(option) ?? "");
         });
     }
 
-    private static IEnumerable<string> Lines(ClusterAvailability history)
+    /// <summary>The same list as the dashboard's, in which services that fail together share a row.</summary>
+    private static async Task<List<Incident>> IncidentsAsync(Session session, string cluster, string[] subjects, long most)
     {
-        // The services of a group share its outages.
-        var outages = history.Items.SelectMany(item => item.Outages, (item, outage) => (item.Subject, Outage: outage))
-            .GroupBy(one => one.Outage, one => one.Subject).OrderByDescending(alike => alike.Key.StartedAt).ToList();
+        var incidents = new List<Incident>();
+        var limit = Math.Clamp(most, 1, IncidentQuery.MostLimit);
+        foreach (var subject in subjects.Where(name => name.Length > 0).Distinct(StringComparer.Ordinal).DefaultIfEmpty(""))
+        {
+            var page = await session.Portal.GetAsync(FormattableString.Invariant($"{cluster}/incidents?limit={limit}&subject={subject}"));
+            incidents.AddRange(CliJson.Read<IncidentPage>(page).Incidents);
+        }
+
+        return [.. incidents.OrderByDescending(one => one.StartedAt)];
+    }
+
+    private static IEnumerable<string> Lines(ClusterAvailability history, List<Incident> outages)
+    {
         return
         [
             .. Table.Of(["KIND", "NAME", "AVAILABILITY", "SERVED", "DOWN", "UNVERIFIED", "OUTAGES", "PLANNED"],
@@ -52,12 +65,22 @@ internal static class AvailabilityCommand
         ];
     }
 
-    private static string?[] Row(IGrouping<Outage, string> alike) =>
+    private static string Length(Incident one)
+    {
+        if (one.DowntimeMs is not { } ms)
+            return "unknown";
+        return Wording.Downtime(Wording.Length(ms) + (one.EndedAt is null ? " so far" : ""), one.Measured, one.DowntimeBound);
+    }
+
+    private static string Affected(List<string> names) =>
+        string.Join(',', names.Take(MostNamed)) + (names.Count > MostNamed ? $",+{names.Count - MostNamed}" : "");
+
+    private static string?[] Row(Incident one) =>
     [
-        Wording.Time(alike.Key.StartedAt),
-        $"{Wording.Length(alike.Key.DurationMs)}{(alike.Key.Ongoing ? " so far" : "")}, {Wording.Basis(alike.Key.Measured)}",
-        string.Join(',', alike.Take(MostNamed)) + (alike.Count() - MostNamed is > 0 and var more ? $",+{more}" : ""),
-        Wording.Cause(alike.Key.Cause) + (alike.Key.Planned ? " (planned)" : "") + alike.Key.Change switch
+        Wording.Time(one.StartedAt),
+        Length(one),
+        Affected([.. one.Groups, .. one.Services]),
+        Wording.Cause(one.Cause) + (one.Planned ? " (planned)" : "") + one.Change switch
         {
             { Revision: { } revision } change => $" (after revision {revision} by {change.By})",
             { } change => $" (after \"{change.Action} {change.Target}\" by {change.By})",

@@ -14,6 +14,7 @@ namespace ClusterPortal.Client.Cli.Portal;
 [JsonSerializable(typeof(ClusterEvent))]
 [JsonSerializable(typeof(ClusterAlerts))]
 [JsonSerializable(typeof(ClusterAvailability))]
+[JsonSerializable(typeof(IncidentPage))]
 [JsonSerializable(typeof(ConnectionList))]
 [JsonSerializable(typeof(TopologyPlan))]
 [JsonSerializable(typeof(TopologyChange))]

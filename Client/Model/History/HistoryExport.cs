@@ -10,7 +10,10 @@ public static class HistoryExport
     public const int MostRows = 10_000;
 
     private static readonly string[] IncidentColumns =
-        ["started", "ended", "downtime_ms", "measured", "planned", "cause", "description", "groups", "services", "preceding_change"];
+    [
+        "started", "ended", "downtime_ms", "measured", "planned", "cause", "description", "groups", "services", "preceding_change",
+        "downtime_bound",
+    ];
 
     private static readonly string[] AvailabilityColumns =
         ["kind", "name", "from", "to", "served_ms", "outage_ms", "unverified_ms", "percent"];
@@ -21,7 +24,7 @@ public static class HistoryExport
         {
             zone.Local(one.StartedAt), one.EndedAt is { } end ? zone.Local(end) : null, one.DowntimeMs, one.Measured, one.Planned,
             words.CauseName(one.Cause), Phrasebook.Tell(one.Cause.Message),
-            string.Join(' ', one.Groups), string.Join(' ', one.Services), words.After(one.Change),
+            string.Join(' ', one.Groups), string.Join(' ', one.Services), words.After(one.Change), one.DowntimeBound,
         });
         return Csv.Write([IncidentColumns, .. rows.Take(MostRows)]);
     }

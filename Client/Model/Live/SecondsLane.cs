@@ -50,8 +50,13 @@ public sealed record SecondsLane(
         var recent = status.Recent ?? RecentService.None;
         var track = recent.Groups.GetValueOrDefault(group.Name) ?? new([], []);
         var seconds = new ServiceLevel?[Count];
-        var gaps = recent.Gaps.Where(gap => gap.Group == group.Name).Select(gap => (gap.From, gap.To ?? status.At, ServiceLevel.Down));
-        foreach (var (from, to, level) in Spans(track.Levels, status.At).Concat(gaps).Concat(Downtimes(status, group.Name)))
+        var warmAt = WarmAt(status, group.Name);
+        var gaps = recent.Gaps.Where(gap => gap.Group == group.Name)
+            .Select(gap => (gap.From, To: gap.To ?? status.At, ServiceLevel.Down)).Where(gap => gap.To > warmAt);
+        var levels = Spans(track.Levels, status.At)
+            .Select(span => span.Value == ServiceLevel.Partial && span.From < warmAt ? span with { From = warmAt } : span)
+            .Where(span => span.From <= span.To);
+        foreach (var (from, to, level) in levels.Concat(gaps).Concat(Downtimes(status, group.Name)))
         {
             var isBrief = to - from < Brief && to < status.At;
             if (isBrief && level == ServiceLevel.Unmeasured)
@@ -64,10 +69,27 @@ public sealed record SecondsLane(
         return new(Phrase.Name(group.Addresses.FirstOrDefault() ?? group.Name),
             [.. seconds.Select(level => level ?? ServiceLevel.Unmeasured)],
             [.. Spans(track.Owners, status.At.AddSeconds(1)).Where(span => span.Value.Length > 0 && span.To > left)
+                .Where(span => !IsHandover(status, group.Name, span))
                 .Select(span => (Place(span.From), Place(span.To), span.Value))]);
 
         double Place(DateTimeOffset at) => Math.Clamp((at - left).TotalSeconds, 0, Count);
     }
+
+    /// <summary>The end of the group's first start. As in the availability, requests that a probe loses until then do not count.</summary>
+    private static DateTimeOffset WarmAt(ClusterStatus status, string group)
+    {
+        var view = ClusterView.Of(status);
+        var stories = status.Failovers.Where(story => story.Group == group).ToList();
+        if (stories is not [.., { Cause: OrderCause.FirstStart } first])
+            return DateTimeOffset.MinValue;
+        var warm = first.StartedAt.AddMilliseconds(first.Phases.Max(phase => (double?)phase.AtMs) ?? 0) + RecentService.WarmUp;
+        return view.OnPortalClock(first.To, stories.SkipLast(1).Select(move => move.StartedAt).Append(warm).Min());
+    }
+
+    /// <summary>After a move, the new owner's report can arrive before the former one's. They never ran the group together.</summary>
+    private static bool IsHandover(ClusterStatus status, string group, (DateTimeOffset From, DateTimeOffset To, string Nodes) span) =>
+        span.To - span.From <= Freshness.ReportBound && status.Failovers.Any(move => move.Group == group
+            && (span.Nodes == $"{move.From}, {move.To}" || span.Nodes == $"{move.To}, {move.From}"));
 
     /// <summary>The tests allow for a failover, so without a probe they show no gap.</summary>
     private static IEnumerable<(DateTimeOffset From, DateTimeOffset To, ServiceLevel Level)> Downtimes(ClusterStatus status, string group)

@@ -40,5 +40,5 @@ public sealed record SecondsMark(int Second, string Text)
     }
 
     private static string TookOver(FailoverStory story, IStringLocalizer words) =>
-        words.Say("Seconds_TookOver", ("node", story.To), ("time", words.Downtime(story.DowntimeMs ?? 0)));
+        words.Say("Seconds_TookOver", ("node", story.To), ("time", words.BriefDowntime(story)));
 }

@@ -6,14 +6,11 @@ using Microsoft.Extensions.Caching.Memory;
 namespace ClusterPortal.Client.Model.Live;
 
 /// <summary>
-/// Reads a cluster's <see cref="Uptime"/> once for all open pages: twice a minute, and after a failover. A page that has the cluster's
+/// Reads a cluster's <see cref="Uptime"/> once for all open pages and each <see cref="HistoryStamp"/>. A page that has the cluster's
 /// snapshot has the right to read its history too.
 /// </summary>
 public sealed class Uptimes : IDisposable
 {
-    private static readonly TimeSpan ReadEvery = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan ReadInOutage = TimeSpan.FromSeconds(3);
-
     private readonly MemoryCache _readings = new(new MemoryCacheOptions());
     private readonly Lock _gate = new();
 
@@ -21,16 +18,24 @@ public sealed class Uptimes : IDisposable
     private readonly SemaphoreSlim _readers = new(2);
 
     /// <param name="past">The moment that the page shows; null for the present.</param>
-    public Task<Uptime> OfAsync(IPortal portal, ClusterStatus status, UptimeRange range, DateTimeOffset? past, DateTimeOffset now)
+    public async Task<Uptime> OfAsync(IPortal portal, ClusterStatus status, UptimeRange range, DateTimeOffset? past, DateTimeOffset now)
     {
-        var failover = status.Failovers is [var newest, ..] ? newest : null;
-        var down = ClusterView.Of(status, now).Clients.Count(outcome => outcome.State == ServedState.NotServed);
-        var question = (status.Cluster.Id, range, past, failover?.Id, failover?.DowntimeMs, down);
-        lock (_gate)
+        var question = (status.Cluster.Id, range, past, HistoryStamp.Of(ClusterView.Of(status, now), now));
+        var shared = Once(question);
+        await ((Task)shared).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        if (shared.IsCompletedSuccessfully && await shared is { HasFailed: false } uptime)
+            return uptime;
+
+        // The page that asked first may have been closed or signed out, so its error says nothing about this one.
+        return await Once((question, portal));
+
+        Task<Uptime> Once(object key)
         {
-            if (_readings.Get<Task<Uptime>>(question) is { } shared)
-                return shared;
-            return _readings.Set(question, ReadAsync(portal, status, range.Until(past ?? now), past), down > 0 ? ReadInOutage : ReadEvery);
+            lock (_gate)
+            {
+                return _readings.Get<Task<Uptime>>(key)
+                    ?? _readings.Set(key, ReadAsync(portal, status, range.Until(past ?? now), past), HistoryStamp.Rarely);
+            }
         }
     }
 
@@ -53,8 +58,7 @@ public sealed class Uptimes : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            // The page that asked first has been closed. That must not break the others.
-            return Uptime.Unread;
+            return Uptime.Unread with { HasFailed = true }; // the page has been closed
         }
         finally
         {

@@ -12,7 +12,7 @@ internal static class FailoverView
         {
             Wording.Time(one.StartedAt), one.Group, one.From, one.To, one.Cause,
             !one.Finished ? "unfinished" : (one.DowntimeMs ?? one.ClientGapMs) is not { } ms ? null
-                : $"{Math.Round(ms):0} ms, {Wording.Basis(one.ClientGapMs is not null)}",
+                : Wording.Downtime($"{Math.Round(ms):0} ms", one.ClientGapMs is not null, one.DowntimeBound),
         }));
 
     public static IEnumerable<string> Lines(FailoverReadiness readiness)

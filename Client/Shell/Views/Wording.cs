@@ -39,7 +39,12 @@ internal static class Wording
         return Find(key)!.Replace("{n}", number, StringComparison.Ordinal);
     }
 
-    public static string Basis(bool isMeasured) => isMeasured ? "measured" : "estimated";
+    public static string Downtime(string time, bool isMeasured, string? bound) => bound switch
+    {
+        DowntimeBounds.AtMost => $"at most {time}",
+        DowntimeBounds.AtLeast => $"at least {time}",
+        _ => isMeasured ? $"{time}, measured" : $"{time}, estimated",
+    };
 
     public static string Cause(OutageCause cause) =>
         cause.MoveCause is { } word ? $"{Find("Cause_" + word) ?? word}: {cause.Message}" : cause.Message;

@@ -13,7 +13,7 @@ internal static class AvailabilitySum
         (SubjectKind Kind, string Name) subject, IReadOnlyList<AvailabilitySpan> stored, TimeRange range, bool isDown)
     {
         var spans = Counted(stored, range, isDown);
-        var outages = Incidents.Of(subject, spans, range.To).FindAll(one => one.DowntimeMs > 0).ConvertAll(AsOutage);
+        var outages = Incidents.Of(subject, spans, range.To).FindAll(one => one.DowntimeMs > 0 || one.Planned).ConvertAll(AsOutage);
         var lastDay = Enumerable.Range(-ClusterAvailability.Slices, ClusterAvailability.Slices)
             .Select(i => new TimeRange(range.To + (i * Slice), range.To + ((i + 1) * Slice)));
         var sums = Sum(spans, [range, .. lastDay]);

@@ -9,8 +9,7 @@ namespace ClusterPortal.Server.Live.Availability;
 /// <summary>The outages of one cluster that may be too short for a status to show: the downtime of moves, and the gaps of probes.</summary>
 internal sealed class EventGaps
 {
-    /// <summary>A gap that ends this soon after a group's first start is part of that start, while a director fills its table.</summary>
-    private const long WarmUpMicroseconds = 15_000_000;
+    private static readonly double WarmUpMicroseconds = RecentService.WarmUp.TotalMicroseconds;
 
     /// <summary>The other nodes' events about a move arrive within this time.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(3);
@@ -108,7 +107,12 @@ internal sealed class EventGaps
         var cause = new OutageCause(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
         return Spans(status, arrival.Started, arrival.GapEnded ?? arrival.Started, ms, cause,
             [(SubjectKind.Group, group.Name), .. Services(topology, group).Select(service => (SubjectKind.Service, service.Name))])
-            .Select(span => span with { IsMeasured = story.ClientGapMs is not null, FailoverId = story.Id });
+            .Select(span => span with
+            {
+                IsMeasured = story.ClientGapMs is not null,
+                DowntimeBound = story.DowntimeBound,
+                FailoverId = story.Id,
+            });
     }
 
     /// <param name="source">Identifies the gap, and has the clock that dates it.</param>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 
@@ -8,12 +7,6 @@ namespace ClusterPortal.Server.Live.Availability;
 /// <summary>Reads a cluster's incidents in pages.</summary>
 public sealed class IncidentService(AvailabilityStore store, PrecedingChanges changes, LiveClusters live, TimeProvider time)
 {
-    /// <summary>After a failover all open pages ask the same at once.</summary>
-    private static readonly TimeSpan SharedFor = TimeSpan.FromSeconds(1);
-
-    private readonly ConditionalWeakTable<LiveCluster, Reading> _last = [];
-    private readonly Lock _gate = new();
-
     public async Task<Answer<IncidentPage>> ReadAsync(string cluster, IncidentQuery query, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(query);
@@ -25,21 +18,17 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         var before = long.MaxValue;
         if (query.Cursor is { Length: > 0 } cursor && !long.TryParse(cursor, CultureInfo.InvariantCulture, out before))
             return Answers.Invalid<IncidentPage>("/cursor", "out-of-range", $"cursor must come from the previous page of incidents.");
-        var newest = there.Snapshots.Now.Failovers is [var first, ..] ? first : null;
-        var question = new Question(query, newest?.Id, newest?.DowntimeMs);
-        Reading? reading;
-        lock (_gate)
-        {
-            if (!_last.TryGetValue(there, out reading) || reading.Question != question || time.GetElapsedTime(reading.At) > SharedFor)
-                _last.AddOrUpdate(there, reading = new(question, time.GetTimestamp(), PageAsync(there, query, before)));
-        }
-
-        return Answers.Ok(await reading.Page.WaitAsync(cancellationToken));
+        return Answers.Ok(await PageAsync(there, query, before, cancellationToken));
     }
 
     /// <summary>All that are kept, newest first. Pass those that a user gets through <see cref="ExplainAsync"/>.</summary>
     /// <param name="subject">The name of a group or virtual service; empty for all.</param>
     internal async Task<List<Incident>> ListAsync(
+        LiveCluster cluster, string subject, DateTimeOffset? at, CancellationToken cancellationToken) =>
+        Incidents.Shared(await OfEachSubjectAsync(cluster, subject, at, cancellationToken));
+
+    /// <summary>The incidents of each group and service, before those that began together are joined.</summary>
+    internal async Task<List<Incident>> OfEachSubjectAsync(
         LiveCluster cluster, string subject, DateTimeOffset? at, CancellationToken cancellationToken)
     {
         var stored = await store.OutagesAsync(cluster.Head.Id, cancellationToken);
@@ -47,9 +36,9 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         var spans = EventGaps.WithNewest(stored, cluster, now);
         var range = AvailabilityService.Until(at, now);
         var down = AvailabilityService.Down(cluster, now);
-        return Incidents.Shared(spans.GroupBy(span => span.KindAndName)
+        return [.. spans.GroupBy(span => span.KindAndName)
             .Where(own => subject.Length == 0 || own.Key.Name == subject)
-            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), range.To)));
+            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), range.To))];
     }
 
     /// <summary>Adds the change that preceded each, and masks secrets.</summary>
@@ -64,17 +53,12 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         })];
     }
 
-    private async Task<IncidentPage> PageAsync(LiveCluster cluster, IncidentQuery query, long before)
+    private async Task<IncidentPage> PageAsync(LiveCluster cluster, IncidentQuery query, long before, CancellationToken cancellationToken)
     {
-        var all = await ListAsync(cluster, query.Subject ?? "", query.At, CancellationToken.None);
+        var all = await ListAsync(cluster, query.Subject ?? "", query.At, cancellationToken);
         var rest = all.FindAll(one => one.Planned == (query.Planned ?? one.Planned) && Incidents.Place(one) < before);
-        var page = await ExplainAsync(cluster, [.. rest.Take(query.Limit)], CancellationToken.None);
+        var page = await ExplainAsync(cluster, [.. rest.Take(query.Limit)], cancellationToken);
         var cursor = rest.Count > page.Count ? Incidents.Place(page[^1]).ToString(CultureInfo.InvariantCulture) : null;
         return new(page, cursor, all.Count(one => !one.Planned), all.Count(one => one.Planned));
     }
-
-    /// <summary>The newest failover is part of it, so that a shared page is never behind the status.</summary>
-    private sealed record Question(IncidentQuery Query, long? Failover, double? DowntimeMs);
-
-    private sealed record Reading(Question Question, long At, Task<IncidentPage> Page);
 }

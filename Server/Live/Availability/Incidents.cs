@@ -40,7 +40,7 @@ internal static class Incidents
             foreach (var one in alike)
             {
                 var shared = one.FailoverId is { } known ? ofFailover.GetValueOrDefault(known) : null;
-                shared ??= last is not null && BeganTogether(last[0], one) ? last : null;
+                shared ??= last is not null && Joins(one, last) ? last : null;
                 if (shared is null)
                     all.Add(last = shared = []);
                 shared.Add(one);
@@ -81,12 +81,23 @@ internal static class Incidents
         return spans.TrueForAll(span => span.IsFromEvents || (span.From >= move.From && span.To <= move.To)) ? [move] : spans;
     }
 
-    private static bool BeganTogether(Incident first, Incident next) => !IsGapBeside(first, next) && !IsGapBeside(next, first)
-        && next.StartedAt - first.StartedAt < (first.Planned ? CountedSpans.Blur : Neighbouring)
-        && !(next.StartedAt - first.EndedAt > CountedSpans.Blur)
-        && (first.Cause.Code == next.Cause.Code || next.StartedAt - first.StartedAt < CountedSpans.Blur)
-        && !(first.Groups.SequenceEqual(next.Groups, StringComparer.Ordinal)
-            && first.Services.SequenceEqual(next.Services, StringComparer.Ordinal));
+    /// <summary>Each service's checks find one fault in their own time, so it is enough to begin together with any of the parts.</summary>
+    private static bool Joins(Incident next, List<Incident> parts) =>
+        next.StartedAt - parts[0].StartedAt < (next.Planned ? CountedSpans.Blur : Neighbouring)
+        && !parts.Exists(part => IsGapBeside(part, next) || IsGapBeside(next, part))
+        && parts.Exists(part => BeganTogether(part, next));
+
+    private static bool BeganTogether(Incident first, Incident next)
+    {
+        var isSameSubject = first.Groups.SequenceEqual(next.Groups, StringComparer.Ordinal)
+            && first.Services.SequenceEqual(next.Services, StringComparer.Ordinal);
+        if (isSameSubject || next.StartedAt - first.EndedAt > CountedSpans.Blur)
+            return false;
+        return FaultOf(first) == FaultOf(next) || next.StartedAt - first.StartedAt < CountedSpans.Blur;
+    }
+
+    /// <summary>The same dead servers cost one service a few requests, and another all of them.</summary>
+    private static string FaultOf(Incident one) => one.Cause.Code == ProblemCode.ServiceDead ? ProblemCode.ServerDown : one.Cause.Code;
 
     private static Incident Merge(List<Incident> parts)
     {
@@ -128,6 +139,7 @@ internal static class Incidents
         {
             EndedAt = to < now ? to : null,
             DowntimeMs = ms > 0 || measured.Count > 0 ? ms : null,
+            DowntimeBound = counted is [var only] ? only.DowntimeBound : null,
             Measured = measured.Count > 0 && SpanRun.Ms(measured, from, to) == ms,
             Planned = IsPlanned(gaps[0]),
             Gaps = gaps.Count(gap => gap.To > gap.From),

@@ -34,7 +34,7 @@ internal sealed class Causes(Group group, Move move, Departure departure, Cluste
         if (move.To is null && LeaseLost() is { } lost)
             return lost;
         if (departure.Proof is null && move.From == move.To)
-            return Sign(OrderCause.ResourceFailed) ?? Sign(OperationKind.Restart);
+            return Sign(OperationKind.Restart);
         return Sign(OrderCause.NodeLost) ?? Sign(OrderCause.Standby) ?? Sign(OrderCause.Move) ?? Sign(OrderCause.ResourceFailed)
             ?? LeaseLost() ?? Sign(OperationKind.Restart) ?? new(Unnamed(), left);
     }
@@ -92,6 +92,8 @@ internal sealed class Causes(Group group, Move move, Departure departure, Cluste
 
     private string Unnamed()
     {
+        if (departure.Stop?.Kind == EventKind.GroupInterrupted)
+            return OperationKind.Restart;
         if (departure.Stop is null && _ordered.Contains(OrderCause.FirstStart, StringComparer.Ordinal))
             return OrderCause.NodeLost; // all nodes lost power together
         var condition = departure.Events.FindLast(e => e.Node == move.From

@@ -33,6 +33,7 @@ internal sealed class Departure
         var needsLease = move.To is not null || !isLeftAlone;
         Stop = _ownWords.Find(e => IsStop(e) || (needsLease && IsLeaseLost(e)));
         Proof = Events.Find(e => e.Id == Stop?.Id || IsOrder(e));
+        HasBegun = Stop is not null || move.To is not null || Events.Exists(e => e.Is(EventKind.GroupStarting, "group", _group));
         if (Silence.Of(AboutOwner(move, topology), (Stop ?? Reboot)?.Order ?? long.MaxValue, topology.Timing) is not { } silence)
             return;
         var takeover = history.ElementAtOrDefault(move.Begin);
@@ -40,8 +41,12 @@ internal sealed class Departure
         if (HasOutlasted(silence, Proof ?? takeover))
             return;
         Silence = silence;
-        if (!WasReachable && needsLease && group.Resources.Any(resource => resource is IpResource))
-            Proof ??= silence.LeaseRefusal(topology);
+        var endsWithoutQuorum = needsLease && topology.Quorum.NoQuorum == NoQuorumPolicy.Stop;
+        if (WasReachable || !endsWithoutQuorum || !group.Resources.Any(resource => resource is IpResource))
+            return;
+        var refusal = silence.LeaseRefusal(topology);
+        Proof ??= refusal;
+        HasBegun |= refusal is not null;
     }
 
     /// <value>From when the group was last known to run until its next start begins.</value>
@@ -49,6 +54,9 @@ internal sealed class Departure
 
     /// <value>The first order, stop or lost lease. Without one nothing moves, whatever heartbeats are missed.</value>
     public ClusterEvent? Proof { get; }
+
+    /// <value>The owner has lost the group, or another node has begun to start it. A mere order may still be withdrawn.</value>
+    public bool HasBegun { get; }
 
     /// <value>The owner's own word that it no longer serves, if it gave one.</value>
     public ClusterEvent? Stop { get; }
@@ -65,23 +73,38 @@ internal sealed class Departure
     /// <value>The portal heard the owner while its peers did not, so clients could presumably reach it too.</value>
     private bool WasReachable { get; }
 
-    /// <summary>The last moment at which the owner is known to have served, as <see cref="NodeEvent.Order"/>; null: unknown.</summary>
-    public long? ServedUntil(ClusterEvent started)
-    {
-        if (Stop is not null)
-            return Silence is not null && IsStopLate(Stop, Silence) ? Silence.Since : Stop.Order;
-        if (Reboot is not null && WasHeardUntil(Reboot))
-            return Reboot.Order;
-        if (!WasReachable)
-            return Silence?.Since;
+    /// <value>An owner that wakes up may follow an order before it notices that its VIP filter has closed meanwhile.</value>
+    private bool HasStoppedAtWill => Stop is { Kind: not EventKind.LeaseLost } stop && stop.Said("reason") != "lease-lost"
+        && !_ownWords.Exists(e => e.Is(EventKind.GateClosed, "reason", "expired") && Math.Abs(e.Order - stop.Order) < _keepalive);
 
-        // The owner was cut off and never stopped: it died soon after, or ran on until it was fenced.
-        var lastWord = _ownWords[^1].Order;
-        if (lastWord < Silence?.Since + _deadtime - _keepalive)
-            return lastWord;
-        if (Events.Find(e => e.Is(EventKind.NodeFenced, "target", _owner)) is { } fenced)
-            return fenced.Order;
-        return started.Order - lastWord < _deadtime ? lastWord : null;
+    /// <summary>
+    /// The last moment at which the owner is known to have served, as <see cref="NodeEvent.Order"/>. Null if there is none: a resource
+    /// fails before its monitor notices, and a frozen owner finds its lease gone only when it wakes.
+    /// </summary>
+    public long? SurelyServedUntil()
+    {
+        if (HasFailed())
+            return null;
+        if (Silence is not null)
+            return Silence.AliveAt;
+        return HasStoppedAtWill ? Stop?.Order : null;
+    }
+
+    /// <summary>The owner vanished together with all that could have noticed, as in a power cut. That may have been hours ago.</summary>
+    public bool HasNoWitness()
+    {
+        if (Stop is not null || Silence is not null || Reboot is null)
+            return false;
+        var rebooted = Reboots.Among(Events).Select(e => e.Node).ToHashSet(StringComparer.Ordinal);
+        return Events.Where(e => e.Order >= Reboot.Order && e.Kind == EventKind.ViewAccepted).All(e => rebooted.Contains(e.Node));
+    }
+
+    /// <summary>Until when an owner that leaves in this way serves in most cases. It only chooses which bound is shown.</summary>
+    public long UsuallyServedUntil()
+    {
+        if (Silence is not null && !WasReachable && !HasStoppedAtWill)
+            return Silence.Since;
+        return (Stop ?? _ownWords[^1]).Order;
     }
 
     /// <summary>An order that moves the group. A coordinator that cannot reach the owner only keeps its own partition stopped.</summary>
@@ -92,17 +115,15 @@ internal sealed class Departure
         _ => true,
     };
 
-    private bool IsStop(ClusterEvent e) => e.Kind is EventKind.GroupStopping or EventKind.GroupRestarting && e.Said("group") == _group;
+    /// <summary>A resource that fails while it is being added to the running group had no clients.</summary>
+    private bool HasFailed() => Stop?.Kind == EventKind.GroupRestarting || Stop?.Said("reason") == "failed"
+        || _ownWords.TakeWhile(e => e.Id != Stop?.Id && !e.Is(EventKind.GroupStarting, "group", _group))
+            .Any(e => e.Is(EventKind.GroupFailed, "group", _group));
+
+    private bool IsStop(ClusterEvent e) =>
+        e.Kind is EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupInterrupted && e.Said("group") == _group;
 
     private bool IsLeaseLost(ClusterEvent e) => e.Kind == EventKind.LeaseLost && e.List("groups").Contains(_group, StringComparer.Ordinal);
-
-    /// <summary>A frozen owner finds its lease gone only when it wakes, and a pulled cable is older than the report of it.</summary>
-    private bool IsStopLate(ClusterEvent stop, Silence silence)
-    {
-        if (stop.Kind == EventKind.LeaseLost)
-            return !WasReachable;
-        return stop.Said("reason") == "failed" && stop.Order - silence.Since <= _keepalive;
-    }
 
     /// <summary>The owner kept the group for longer than a lease, so other peers must have gone on hearing it.</summary>
     private bool HasOutlasted(Silence silence, ClusterEvent? left)
@@ -114,25 +135,11 @@ internal sealed class Departure
         return _ownWords.Exists(e => e.Order > leaseOver && e.Order < stillOwned);
     }
 
-    /// <summary>The agent crashed, and was back before a peer gave it up. Its VIPs answered until the new agent removed them.</summary>
-    private bool WasHeardUntil(ClusterEvent reboot)
-    {
-        var rebooted = Reboots.Among(Events).Select(e => e.Node).ToHashSet(StringComparer.Ordinal);
-        return Events.Where(e => !rebooted.Contains(e.Node) && IsVerdict(e)).DistinctBy(e => e.Node, StringComparer.Ordinal)
-            .Any(first => first.Kind != EventKind.NodeUp && Silence.HeardAt(first) >= reboot.Order);
-
-        bool IsVerdict(ClusterEvent e) => e.Kind switch
-        {
-            EventKind.NodeDead or EventKind.NodeUp => e.Said("peer") == _owner,
-            EventKind.ViewAccepted => e.Order >= reboot.Order && e.List("members").Contains(_owner, StringComparer.Ordinal),
-            _ => false,
-        };
-    }
-
     private List<ClusterEvent> AboutOwner(Move move, ClusterTopology topology)
     {
         // The members stop sending to a removed node before it learns of its removal, so it declares them dead.
-        var said = Events.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp or EventKind.HeartbeatMissed or EventKind.PathDown)
+        var said = Events.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp or EventKind.HeartbeatMissed or EventKind.PathDown
+                or EventKind.HeartbeatLate)
             .Where(e => _owner is not null && e.Said("peer") == _owner)
             .Where(e => e.Node == move.To || topology.Nodes.Any(node => node.Name == e.Node));
 

@@ -24,13 +24,13 @@ internal static class Downtime
             && started.Number(ProbeWitness.ProbedMs) > scene.Ms(started) ? 0 : null);
 
     /// <summary>The time without an owner that could answer; null if the events do not show when service ended.</summary>
-    public static double? Estimated(Scene scene)
+    public static Estimate? Estimated(Scene scene)
     {
-        if (scene.Started is not { } started || scene.Departure.ServedUntil(started) is not { } servedUntil)
+        if (scene.Started is not { } started || scene.Departure.HasNoWitness())
             return null;
         if (scene.Departure.Events.Exists(e => e.Is(EventKind.MigrationDone, "group", scene.Group.Name)))
             return null; // only the hypervisor knows for how long the machine was paused
-        var ms = scene.Ms(started) - scene.Ms(servedUntil);
-        return MayBeOnPurpose(scene.Trouble.Cause, scene.Move.From == scene.Move.To, ms) ? null : ms;
+        var estimate = Estimate.Of(scene, started);
+        return MayBeOnPurpose(scene.Trouble.Cause, scene.Move.From == scene.Move.To, estimate?.Ms) ? null : estimate;
     }
 }

@@ -32,7 +32,9 @@ public static class FailoverStories
 
     internal static FailoverStory Tell(Scene scene, long now)
     {
-        var (phases, measured) = (Phases.Of(scene), Downtime.Measured(scene));
+        var phases = Phases.Of(scene);
+        var measured = Downtime.Measured(scene);
+        var estimate = measured is null ? Downtime.Estimated(scene) : null;
         return new()
         {
             Id = scene.First.Id,
@@ -44,7 +46,8 @@ public static class FailoverStories
             StartedAt = scene.First.At - TimeSpan.FromMilliseconds(scene.SilentBeforeMs),
             Finished = IsFinished(scene, phases, now),
             ClientGapMs = measured,
-            DowntimeMs = measured ?? Downtime.Estimated(scene),
+            DowntimeMs = measured ?? estimate?.Ms,
+            DowntimeBound = estimate?.Bound,
             Phases = phases,
             Lanes = Lanes.Of(scene),
         };

@@ -20,13 +20,14 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
         var moves = new List<Move>();
         var next = After(-1, owner: null);
         var hasStopped = false;
+        var notRunning = new HashSet<string?>(StringComparer.Ordinal);
         foreach (var (i, e) in history.Index().Where(one => Matters(one.Item)))
         {
             switch (e.Kind)
             {
                 case EventKind.OrderGiven when e.Said("reason") == "adopt" && next.To is null:
-                    if (hasStopped && e.Said("target") == next.From)
-                        break; // the coordinator has not heard of the stop yet
+                    if (hasStopped && notRunning.Contains(e.Said("target")))
+                        break; // the coordinator has not heard of the stop yet, or only a part of the group is left there
                     next = After(i, e.Said("target") ?? next.From);
                     hasStopped = false;
                     break;
@@ -36,9 +37,13 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
                 case EventKind.GroupStarted:
                     moves.Add(next with { Begin = next.To == e.Node ? next.Begin : i, Started = i, To = e.Node });
                     next = After(i, e.Node);
+                    notRunning.Remove(e.Node);
                     hasStopped = false;
                     break;
-                case EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupFailed or EventKind.AgentStarted:
+                case EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupFailed or EventKind.AgentStarted
+                    or EventKind.GroupInterrupted:
+                    if (e.Kind != EventKind.GroupFailed)
+                        notRunning.Add(e.Node);
                     hasStopped |= e.Node == next.From && e.Kind != EventKind.GroupFailed;
                     if (e.Node == next.To)
                         next = next with { Begin = history.Count, To = null };
@@ -55,7 +60,7 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
         {
             EventKind.AgentStarted => reboots.Contains(e.Id),
             EventKind.OrderGiven or EventKind.GroupStarting or EventKind.GroupStarted or EventKind.GroupStopping
-                or EventKind.GroupRestarting or EventKind.GroupFailed => e.Said("group") == group.Name,
+                or EventKind.GroupRestarting or EventKind.GroupInterrupted or EventKind.GroupFailed => e.Said("group") == group.Name,
             _ => false,
         };
 

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live.Failovers;
@@ -53,6 +54,8 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
             var departure = new Departure(group, move, history, topology);
             var left = departure.Proof ?? history.ElementAtOrDefault(move.Begin);
             if (left is null || new Causes(group, move, departure, left, topology).Find() is not { } trouble)
+                continue;
+            if (MoveView.IsFault(trouble.Cause) && !departure.HasBegun)
                 continue;
             var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Count;
             yield return new(group, move, trouble, history, end, topology) { Presence = presence, Departure = departure };

@@ -11,14 +11,22 @@ internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEven
     /// <value>The owner's last heartbeat, as <see cref="NodeEvent.Order"/>.</value>
     public long Since => HeardAt(FirstSign);
 
+    /// <value>When the owner was certainly still running. That is earlier if its last heartbeat was held up.</value>
+    public long AliveAt { get; private init; }
+
     /// <summary>Null if no peer takes the owner for dead.</summary>
     /// <param name="aboutOwner">What the peers said about the owner.</param>
     /// <param name="until">When the owner gave the group up or restarted. Its later heartbeats say nothing about the group.</param>
     public static Silence? Of(IReadOnlyList<ClusterEvent> aboutOwner, long until, Timing timing)
     {
         var signs = new List<ClusterEvent>();
-        foreach (var e in aboutOwner.Where(e => HeardAt(e) < until))
+        var sawReturn = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var e in aboutOwner)
         {
+            if (e.Kind == EventKind.NodeUp && e.Order >= until)
+                sawReturn.Add(e.Node);
+            if (HeardAt(e) >= until || sawReturn.Contains(e.Node))
+                continue;
             if (e.Kind == EventKind.NodeUp)
                 signs.RemoveAll(sign => sign.Node == e.Node);
             else if (e.Kind == EventKind.NodeDead || (e.Kind == EventKind.HeartbeatMissed && e.Said("sinceMs") is not null))
@@ -34,7 +42,9 @@ internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEven
         var lastHeartbeat = signs.Max(HeardAt) - tolerance;
         var expiries = aboutOwner.Where(e => e.Kind == EventKind.PathDown
             && deaths.Exists(death => death.Node == e.Node && HeardAt(e) >= HeardAt(death) - tolerance));
-        return new(signs.First(e => HeardAt(e) >= lastHeartbeat), [.. expiries]);
+        var first = signs.First(e => HeardAt(e) >= lastHeartbeat);
+        var aliveAt = deaths.Max(death => SentAt(death, aboutOwner, timing));
+        return new(first, [.. expiries]) { AliveAt = Math.Min(aliveAt, HeardAt(first)) };
     }
 
     /// <summary>The event after which too few voters are left to renew the owner's lease, if there is one.</summary>
@@ -56,4 +66,22 @@ internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEven
 
     /// <summary>When the peer that says this last heard the owner.</summary>
     public static long HeardAt(ClusterEvent e) => e.Order - (long)Math.Round((e.Number("sinceMs") ?? 0) * 1_000);
+
+    /// <summary>Dates the last heartbeat that a peer received before it gave the owner up.</summary>
+    private static long SentAt(ClusterEvent death, IReadOnlyList<ClusterEvent> aboutOwner, Timing timing)
+    {
+        var keepalive = timing.KeepaliveMs * 1_000L;
+        var heardAt = HeardAt(death);
+        var aboutThen = aboutOwner.Where(e => e.Node == death.Node && Math.Abs(HeardAt(e) - heardAt) < keepalive / 2).ToList();
+
+        // A peer that was paused reads old heartbeats when it wakes.
+        if (aboutThen.Find(e => e.Kind == EventKind.HeartbeatLate) is { } late)
+            return late.Order - (long)((late.Number("intervalMs") ?? 0) * 1_000);
+
+        // A node is dead one deadtime after the last packet that it answered, and a path one deadtime after the last that arrived.
+        // If they are further apart than the answer's usual wait, the network has delayed it.
+        var pathDown = aboutThen.FindLast(e => e.Kind == EventKind.PathDown) ?? death;
+        var delay = pathDown.Order - death.Order - (keepalive * 3 / 4);
+        return heardAt - Math.Max(0, delay);
+    }
 }

@@ -128,7 +128,7 @@ public sealed class AlertConditionTests
         static ClusterEvent Low(string node, int second) => new(second, "web", node, second * 1_000_000L,
             Pictures.Now.AddSeconds(node == "web1" ? second - 40 : second),
             EventKind.PoolLow, EventSeverity.Error, new Dictionary<string, string> { ["service"] = "http" });
-        var lines = new EventNotices(new PlainWording());
+        var lines = new EventNotices(new PlainWording(), Shared.Status.ClusterView.Of(Silent));
 
         Assert.Empty(lines.Of([Low("web1", 4)], [Low("lb2", 0)]));
         Assert.Single(lines.Of([Low("web1", 30), Low("lb2", 31)], [Low("lb2", 0)]));

@@ -42,7 +42,7 @@ public sealed class OutageMessageTests(PagingPortal paging) : IClassFixture<Pagi
         await receiver.ToldAsync("Group vip is down");
         var message = Assert.Single(receiver.Requests).Body;
         Assert.Equal(["group-down", "no-quorum", "node-lost", "node-lost"], Kinds(message));
-        Assert.Matches(@"^\w+\nCause: .*\n\[critical\] Group vip is down.*\nWhat to do: .*lb1(.*\n)+\[warning\] web1 is lost",
+        Assert.Matches(@"^\w+\n\[critical\] Group vip is down.*\nCause: .*\nWhat to do: .*lb1(.*\n)+\[warning\] web1 is lost",
             (string?)message["text"]);
         await Wait.UntilAsync(() => Task.FromResult(!pager.Requests.IsEmpty), "Alertmanager notifies");
         var first = pager.Alerts.Single(alert => (string?)alert["labels"]!["alertname"] == "group-down");
@@ -98,7 +98,7 @@ public sealed class OutageMessageTests(PagingPortal paging) : IClassFixture<Pagi
 
         Assert.Equal(["node-lost server-down failover", "node-lost server-down"],
             receiver.Requests.Select(request => string.Join(' ', Kinds(request.Body))));
-        Assert.Matches(@"(?s)web1 is lost.*What to do.*moved from web1 to lb1.*Downtime: 2 s, estimated",
+        Assert.Matches(@"(?s)web1 is lost.*What to do.*moved from web1 to lb1.*Downtime: at most 2 s",
             (string?)receiver.Requests.First().Body["text"]);
 
         static NodeEvent Said(int sequence, string kind, params (string, string)[] data) =>

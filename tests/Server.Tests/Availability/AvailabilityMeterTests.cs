@@ -287,6 +287,36 @@ public sealed class AvailabilityMeterTests
         Assert.Equal(2_100, Assert.Single(Listed()).DowntimeMs);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(4)]
+    public void Services_that_find_the_same_dead_servers_one_after_the_other_share_an_incident(int second)
+    {
+        var shared = Incidents.Shared(
+        [
+            Of("http", ProblemCode.ServerDown, 0, 2),
+            Of("shop", ProblemCode.ServiceDead, second, 30),
+            Of("api", ProblemCode.ServiceDead, 8, 35),
+        ]);
+
+        Assert.Equal(["http", "shop", "api"], Assert.Single(shared).Services);
+
+        Incident Of(string service, string code, int from, int to) =>
+            new(_now.AddSeconds(from), new(code, "")) { EndedAt = _now.AddSeconds(to), Services = [service] };
+    }
+
+    [Fact]
+    public void A_planned_move_that_lost_nothing_is_counted_as_in_the_list()
+    {
+        RunOn("lb2");
+        Happen(-5, "lb2", EventKind.GroupStopping, ("group", "vip"));
+        Happen(0, "lb1", EventKind.GroupStarted, ("group", "vip"), (ProbeWitness.ProbedMs, "60000"));
+        Play(Served, 5);
+
+        Assert.True(Assert.Single(Listed()) is { Planned: true, DowntimeMs: 0 });
+        Assert.Equal(1, Sum(Http).PlannedCount);
+    }
+
     private void RunOn(string node)
     {
         Happen(0, node, EventKind.GroupStarted, ("group", "vip"));
@@ -299,6 +329,7 @@ public sealed class AvailabilityMeterTests
         var (story, incident) = (FailoverStories.Tell(_events, Served.Topology, Microseconds.Since1970(_now))[0], Assert.Single(Listed()));
         Assert.Equal((cause, ms, measured), (story.Cause, (long)story.DowntimeMs!, story.ClientGapMs is not null));
         Assert.Equal((cause, ms, measured), (incident.Cause.MoveCause!, incident.DowntimeMs!.Value, incident.Measured));
+        Assert.Equal(story.DowntimeBound, incident.DowntimeBound);
         Assert.Equal((story.Id, "vip", "http"), (incident.FailoverId!.Value, incident.Groups.Single(), incident.Services.Single()));
         Assert.All([Sum(Vip), Sum(Http)], sum => Assert.Equal((ms, ms), (sum.Total.OutageMs, sum.Outages.Sum(one => one.DurationMs))));
     }

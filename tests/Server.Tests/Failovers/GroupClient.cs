@@ -1,99 +1,106 @@
 using ClusterPortal.Agent.Simulation;
-using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Failovers;
 
-/// <summary>Needs all VIPs and programs of one group on one machine, and sees only the simulated kernels. Times are in ticks.</summary>
+/// <summary>Needs all VIPs and programs of one group on one machine, and sees only the simulated kernels.</summary>
 internal sealed class GroupClient
 {
     private readonly Cluster _cluster;
-    private readonly List<IpResource> _vips;
-    private readonly List<string> _programs;
-    private readonly Kernel _kernel;
-    private readonly int _revisions;
-    private long _answeredAt;
-    private long _backAt;
+    private readonly Machine _owner;
+    private readonly Func<Machine, bool> _hasGroup;
+    private readonly HashSet<Machine> _broken = [];
+    private List<(string Identity, IpResource? Vip)> _needs;
+    private ClusterTopology _revision;
+    private double _answeredMs;
 
     /// <summary>Begins to use what has just started on the owner.</summary>
-    public GroupClient(Cluster cluster, Group group, Machine owner)
+    /// <param name="hasGroup">Whether a machine has begun to start this group, and has not stopped it.</param>
+    public GroupClient(Cluster cluster, Group group, Machine owner, int startedAt, Func<Machine, bool> hasGroup)
     {
         _cluster = cluster;
-        _vips = [.. group.Resources.OfType<IpResource>()];
-        _programs = [.. group.Resources.Where(r => !r.EndsWithLease).Select(r => r.Identity).Where(owner.Kernel.Services.Contains)];
-        _revisions = cluster.Revisions.Count;
-        _kernel = owner.Kernel;
-        Group = group;
-        Owner = owner;
+        _owner = owner;
+        _hasGroup = hasGroup;
+        _revision = owner.Topology;
+        _needs = [.. group.Resources.Select(r => (r.Identity, r as IpResource)).Where(need => Has(owner, need))];
+        Tenure = new(group.Name, owner.Name, startedAt, owner.Topology);
         Ask();
     }
 
-    public Group Group { get; }
+    public Tenure Tenure { get; }
 
-    public Machine Owner { get; }
+    public bool NeedsAnything => _needs.Count > 0;
 
-    public bool IsServed { get; private set; } = true;
-
-    public bool NeedsAnything => _vips.Count + _programs.Count > 0;
-
-    /// <value>When the last gap began. Like a probe's, it runs from the previous answer.</value>
-    public long LostAt { get; private set; }
-
-    /// <value>When the owner last answered although its agent was dead or hung.</value>
-    public long ServedWithoutAgentAt { get; private set; }
-
-    /// <value>When the owner last answered.</value>
-    public long OwnerServedAt { get; private set; }
-
-    /// <value>When another machine began to answer.</value>
-    public long OtherServedAt { get; private set; } = long.MaxValue;
-
-    /// <value>When the owner last answered although its heartbeats were cut, lost or delayed.</value>
-    public long ServedUnheardAt { get; private set; }
-
-    /// <value>A revision has changed the group's resources, or removed the group or its owner.</value>
-    public bool WasEdited => _cluster.Revisions.Skip(_revisions - 1).Append(Owner.Topology).Any(IsEdited);
-
-    public bool WasPowerLoss { get; private set; }
-
-    /// <summary>The last gap, unless it was over before this time.</summary>
-    public double GapMs(long since)
-    {
-        var end = IsServed ? _backAt : _cluster.Scheduler.Now;
-        return end < since ? 0 : TimeSpan.FromTicks(end - LostAt).TotalMilliseconds;
-    }
+    private bool IsServed { get; set; } = true;
 
     public void Ask()
     {
-        var now = _cluster.Scheduler.Now;
-        var byOwner = Answers(Owner);
-        if (byOwner)
-            OwnerServedAt = now;
-        if (byOwner && !Owner.Healthy)
-            ServedWithoutAgentAt = now;
-        if (byOwner && IsHardToHear())
-            ServedUnheardAt = now;
+        var nowMs = TimeSpan.FromTicks(_cluster.Scheduler.Now).TotalMilliseconds;
+        FollowRevision(nowMs);
         var wasServed = IsServed;
-        IsServed = byOwner || _cluster.Machines.Any(Answers);
-        if (IsServed && !byOwner)
-            OtherServedAt = Math.Min(OtherServedAt, now);
-        if (IsServed && !wasServed)
-            _backAt = now;
+        IsServed = Answers(_owner) || _cluster.Machines.Any(Answers);
+        if (!wasServed)
+            Tenure.Gaps[^1] = Tenure.Gaps[^1] with { ToMs = nowMs };
+        else if (!IsServed)
+            Tenure.Gaps.Add(new(_answeredMs, nowMs, Lack()));
         if (IsServed)
-            _answeredAt = now;
-        if (IsServed || !wasServed)
-            return;
-        LostAt = _answeredAt;
-        WasPowerLoss = !Owner.Powered || Owner.Kernel != _kernel;
+            _answeredMs = nowMs;
     }
 
-    private bool IsEdited(ClusterTopology revision) => revision.Nodes.All(node => node.Name != Owner.Name)
-        || !revision.Groups.Where(group => group.Name == Group.Name).SelectMany(group => group.Resources).Select(r => r.Identity)
-            .SequenceEqual(Group.Resources.Select(r => r.Identity), StringComparer.Ordinal);
+    /// <summary>The simulator reports a resource's death to the agent, and leaves it in the kernel for the agent to stop.</summary>
+    public void ResourceDied(Machine machine)
+    {
+        Ask();
+        _broken.Add(machine);
+        Ask();
+    }
 
-    private bool IsHardToHear() => _cluster.Network.Weather is { Loss.Of: > 0 } or { DelayMax.TotalMilliseconds: > 1 }
-        || _cluster.Machines.Any(peer => !peer.Healthy || !_cluster.Network.Open(Owner.Index, peer.Index));
+    public void Stopped(Machine machine) => _broken.Remove(machine);
 
-    private bool Answers(Machine machine) =>
-        machine.Powered && _programs.TrueForAll(machine.Kernel.Services.Contains) && _vips.TrueForAll(machine.Serves);
+    /// <summary>A client that waits needs the group as it is declared now.</summary>
+    public void Starting(Machine machine)
+    {
+        _broken.Remove(machine);
+        var declared = Declared(machine.Topology).Where(resource => resource is not DirectorResource).ToList();
+        if (!IsServed && declared.Count > 0)
+            _needs = declared.ConvertAll(resource => (resource.Identity, resource as IpResource));
+    }
+
+    private static bool Has(Machine machine, (string Identity, IpResource? Vip) need) =>
+        need.Vip is { } vip ? machine.Serves(vip) : machine.Kernel.Services.Contains(need.Identity);
+
+    /// <summary>A client does not miss what a revision takes out of a group that goes on.</summary>
+    private void FollowRevision(double nowMs)
+    {
+        if (ReferenceEquals(_revision, _owner.Topology))
+            return;
+        _revision = _owner.Topology;
+        Tenure.Revisions.Add((nowMs, _revision));
+        var declared = Declared(_revision);
+        var kept = _needs.FindAll(need => declared.Any(resource => resource.Identity == need.Identity));
+        if (IsServed && kept.Count > 0)
+            _needs = kept;
+    }
+
+    private IEnumerable<Resource> Declared(ClusterTopology revision) =>
+        EnabledResources.Of(revision).Groups.Where(group => group.Name == Tenure.Group).SelectMany(group => group.Resources);
+
+    private string Lack()
+    {
+        if (!_owner.Powered)
+            return "power";
+        var lacking = _needs.Where(need => !Has(_owner, need)).Select(need => need.Identity);
+        return string.Join(", ", _owner.Healthy ? lacking : lacking.Append("its agent"));
+    }
+
+    private bool Answers(Machine machine)
+    {
+        if (!machine.Powered || _broken.Contains(machine) || !_needs.TrueForAll(need => Has(machine, need)))
+            return false;
+        return _hasGroup(machine) || !_cluster.Revisions.Any(IsOfAnotherGroup);
+    }
+
+    /// <summary>A revision can give a VIP to another group, whose answers are not this group's.</summary>
+    private bool IsOfAnotherGroup(ClusterTopology revision) => revision.Groups.Where(group => group.Name != Tenure.Group)
+        .SelectMany(group => group.Resources).OfType<IpResource>().Any(vip => _needs.Exists(need => need.Vip?.Address == vip.Address));
 }

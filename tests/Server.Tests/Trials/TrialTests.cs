@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using ClusterPortal.Server.Tests.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -9,7 +10,7 @@ namespace ClusterPortal.Server.Tests.Trials;
 [Collection(WaitingPortalCollection.Name)]
 public sealed class TrialTests(PortalFixture portal)
 {
-    private readonly ClusterTopology _topology = Samples.Topology(Samples.Name()) with { Timing = new Timing { KeepaliveMs = 100, WarntimeMs = 150, DeadtimeMs = 300, InitdeadMs = 1_000 } };
+    private ClusterTopology _topology = Samples.Topology(Samples.Name()) with { Timing = new Timing { KeepaliveMs = 100, WarntimeMs = 150, DeadtimeMs = 300, InitdeadMs = 1_000 } };
 
     [Fact]
     public async Task A_change_reaches_the_standby_first_and_the_owner_last()
@@ -44,6 +45,21 @@ public sealed class TrialTests(PortalFixture portal)
         await portal.UntilAsync(_topology.Name, s => s.Nodes.All(n => n.Report?.RevisionNumber == 3));
         Assert.Equal([1, 2, 3], standby.Taken);
         Assert.Equal([1, 3], agents.Single(a => a.Node == "lb1").Taken);
+    }
+
+    [Fact]
+    public async Task An_automatic_rollback_is_sent_to_the_recipients()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        _topology = _topology with { Alerts = new() { Webhooks = [receiver.Url] } };
+        var etag = await portal.CreateAsync(_topology);
+        await using var agents = await AgentsAsync(deafWith: 2);
+
+        await portal.EndedAsync(_topology.Name, await ApplyAsync(etag));
+
+        await receiver.ToldAsync("The portal rolled back revision 2");
+        var alert = Assert.Single(receiver.Alerts, one => (string?)one["kind"] == "rollback");
+        Assert.Contains("no longer reach lb2", (string?)alert["cause"], StringComparison.Ordinal);
     }
 
     /// <summary>The portal that began ends in the middle; agents stay with the other one.</summary>

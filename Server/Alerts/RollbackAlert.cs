@@ -1,0 +1,40 @@
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Server.Alerts;
+
+/// <summary>Tells the recipients that the portal has taken a change back, because its author may have left by then.</summary>
+public sealed partial class RollbackAlert(
+    LiveClusters live, DeliveryStore deliveries, IAlertWording words, TimeProvider time, ILogger<RollbackAlert> log)
+{
+    private const string Kind = "rollback";
+
+    public async Task SendAsync(Guid clusterId, ClusterOperation rollout, string harm)
+    {
+        var now = time.GetUtcNow();
+        if (live.Find(clusterId) is not { Head: var head } cluster)
+            return;
+        if (new Silencing(ClusterView.Of(cluster.Snapshots.Now), now).CoversCluster)
+            return;
+        var summary = $"The portal rolled back {rollout.Subject} by {rollout.By}.";
+        var notice = new Notice($"{head.Name}/{Kind}/{rollout.Id:N}", Notice.Event, Kind, Notice.Warning, rollout.Subject, summary, now)
+        {
+            Cause = cluster.Redactor.Clean(harm),
+            Remedy = "Correct the change, and apply it again.",
+            Link = words.Link(head.Name) + "/operations",
+        };
+        try
+        {
+            await deliveries.QueueNowAsync(head.Id, Recipient.KeysOf(head.Topology), notice, CancellationToken.None);
+        }
+        catch (Exception e) when (Database.IsAway(e) || e.GetBaseException() is Npgsql.PostgresException)
+        {
+            NotQueued(log, head.Name, e); // the rollback itself has succeeded, and must not be shown as failed
+        }
+    }
+
+    [LoggerMessage(LogLevel.Error, "The alert about a rollback in {Cluster} could not be queued")]
+    private static partial void NotQueued(ILogger log, string cluster, Exception e);
+}
