@@ -116,11 +116,13 @@ public static class WarningDescriptors
             $"The OCF agent needs a Pacemaker call that is not supported, or more attributes than the limits allow. Change its "
             + $"parameters or use another agent, then restart its group."),
         new(NodeWarning.CopyBehind, Warning, BeforeColon,
-            $"Read the database's log on that node. Check the network, the replication password and the primary's access rules."),
+            $"Fix the cause that the warning or the database's log on that node names. If nothing arrives, check the network, the "
+            + $"replication password and the primary's access rules."),
         new(NodeWarning.CopyNeedsRebuild, Warning, BeforeColon, Rebuild("CLONE")),
         new(NodeWarning.NoCurrentCopy, Warning, BeforeColon, Choose("CLONE")),
         new(NodeWarning.CannotCommit, Critical, BeforeColon,
-            $"Bring a standby back: start its node, end its standby mode, or follow the remedy for its copy."),
+            $"Bring a standby back: start its node, end its standby mode, or follow the remedy for its copy. If the server cannot save "
+            + $"its data, free space on its disk."),
         new(NodeWarning.DiskRefuses, Warning, WholeNode,
             $"Free some space in the agent's state directory, or remount its file system read-write."),
         new(NodeWarning.DiskLow, Warning, WholeNode, $"Free some space on the file system of the agent's state directory."),
@@ -175,8 +177,9 @@ public static class WarningDescriptors
         $"Run \"clusterportal-agent rebuild {clone}\" on that node. It copies the primary's data, and keeps the old data.";
 
     private static Sentence Choose(string clone) =>
-        $"Start the missing copies: switch their nodes on, or end their standby mode. If they are gone for good, run "
-        + $"\"clusterportal-agent accept-copy {clone}\" on the node with the highest offset; the writes that it lacks are lost.";
+        $"Start any missing copies: switch their nodes on, or end their standby mode. Otherwise run "
+        + $"\"clusterportal-agent accept-copy {clone}\" on the node whose data you want; the writes that it lacks are lost. "
+        + $"Among copies of one database, choose the highest offset.";
 
     private static string? WholeNode(string detail) => null;
 

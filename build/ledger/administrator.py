@@ -62,7 +62,7 @@ class Administrator:
         remedy = r"^problem +((?:warning|critical).*)\nremedy .*(clusterportal-agent (?:rebuild|cleanup) \w+)"
         for problem, command in re.findall(remedy, status, re.M):
             result = self.run(re.search(r"db\d", problem)[0], command)
-            print(f"    {problem}\n    {command}: exit status {result.returncode}")
+            print(f"    {problem}\n    {command}: exit status {result.returncode}: {' '.join(result.stdout.split())}")
         return status
 
     def recover(self, fully: bool = True) -> None:

@@ -36,6 +36,7 @@ class Client(threading.Thread):
         self.command, self.database = command, database
         self.acknowledged: list[tuple[int, float]] = []
         self.two_primaries: list[str] = []
+        self.stray_until: dict[str, float] = {}
         self.done = threading.Event()
         self.number = max(self.rows() or {0})
 
@@ -43,6 +44,7 @@ class Client(threading.Thread):
         """The first is asked again after the second, so that a quick switchover does not count."""
         while not self.done.wait(2):
             found = [address for address in ("192.0.2.11", "192.0.2.12", "192.0.2.13") if self.is_primary(address)]
+            found = [address for address in found if time.monotonic() > self.stray_until.get(address, 0)]
             if len(found) > 1 and self.is_primary(found[0]):
                 self.two_primaries.append(f"{time.strftime('%T')} {found}")
 

@@ -1,5 +1,6 @@
 """Each fault lasts for its "with" block. Its end restores power, cables or disk space, and repairs no data."""
 import contextlib
+import time
 from collections.abc import Iterator
 
 from administrator import NODES, Administrator
@@ -54,10 +55,45 @@ blocked_replication = dropping("replication", "ip saddr 192.0.2.0/24 ip daddr 19
 full_disk = lasting("fallocate -l $(($(df -B1 --output=avail / | tail -n 1) - 1000000)) /filler && ! cat /dev/zero >>/filler",
                     "rm -f /filler")
 
+SETTINGS = "/etc/postgresql/15/main/conf.d"
+
+
+def sql(*statements: str) -> str:
+    return "runuser -u postgres -- env -C / psql -qAt" + "".join(f' -c "{statement}"' for statement in statements)
+
+
+mistyped_setting = lasting(f"echo 'work_men = 8MB' >{SETTINGS}/typo.conf", f"rm -f {SETTINGS}/typo.conf")
+paused_replay = lasting(sql("select pg_wal_replay_pause()"), sql("select pg_wal_replay_resume()") + " || true")
+# The loop also takes each connection that becomes free later.
+no_free_connection = lasting("systemd-run --collect --unit leak --uid postgres sh -c "
+                             "'while sleep 0.1; do /usr/lib/postgresql/15/bin/psql -c \"\\! sleep 600\" & done'",
+                             "systemctl stop leak || true")
+# It needs the archive_command that a story sets up.
+hung_archive = lasting(f"test -e {SETTINGS}/archive.conf && touch /run/archive-hangs", "rm -f /run/archive-hangs")
+
+
+@contextlib.contextmanager
+def stray_promotion(admin: Administrator, node: str) -> Iterator[bool]:
+    """This fault is itself a second primary. The cluster gets 15 s to end it."""
+    address = f"192.0.2.{11 + NODES.index(node)}"
+    admin.client.stray_until[address] = time.monotonic() + 15
+    has_hit = admin.run(node, sql("select pg_promote(false)")).returncode == 0
+    if not has_hit:
+        del admin.client.stray_until[address]
+    yield has_hit
+
+
+@contextlib.contextmanager
+def site_shutdown(admin: Administrator, node: str) -> Iterator[bool]:
+    with contextlib.ExitStack() as stack:
+        yield any([stack.enter_context(shutdown(admin, one)) for one in sorted(NODES, key=node.__ne__)])
+
+
 FAULTS = {
     "power loss": power_loss,
     "power loss of all nodes": blackout,
     "shutdown": shutdown,
+    "shutdown of all nodes": site_shutdown,
     "crash": crash,
     "standby": standby,
     "blocked replication": blocked_replication,
@@ -65,4 +101,11 @@ FAULTS = {
     "partition": dropping("partition", 'iifname "eth*"', 'oifname "eth*"'),
     "killed agent": lasting("systemctl kill --kill-whom=main --signal=KILL clusterportal-agent"),
     "move": lasting("clusterportal-agent move --no-wait database $(hostname)"),
+}
+POSTGRESQL_FAULTS = {
+    "mistyped setting": mistyped_setting,
+    "paused replay": paused_replay,
+    "stray promotion": stray_promotion,
+    "no free connection": no_free_connection,
+    "hung archive": hung_archive,
 }

@@ -1,6 +1,11 @@
 """Fixed sequences of faults. Each gets the primary and the two standbys of a healthy cluster."""
+import contextlib
+import time
+from collections.abc import Iterator
+
 from administrator import NODES, Administrator
-from faults import blackout, blocked_replication, crash, full_disk, hang, power_loss, shutdown, standby
+from faults import (SETTINGS, blackout, blocked_replication, crash, full_disk, hang, hung_archive, mistyped_setting, no_free_connection,
+                    power_loss, shutdown, sql, standby, stray_promotion)
 from page import Failure
 
 
@@ -131,10 +136,102 @@ def rebuild_is_refused(admin: Administrator, primary: str, first: str, _: str) -
     admin.must(first, f"mv {data}/global/pg_control {data} && clusterportal-agent rebuild db && clusterportal-agent online")
 
 
+@contextlib.contextmanager
+def no_server_stops(admin: Administrator) -> Iterator[None]:
+    def processes() -> list[str]:
+        return [admin.must(node, f"head -n 1 {admin.database.pid_file}") for node in NODES]
+
+    before = processes()
+    yield
+    if processes() != before:
+        raise Failure("The cluster has restarted a server that worked.")
+
+
+def restart(admin: Administrator, node: str) -> None:
+    with standby(admin, node):
+        admin.sees(f"db on {node}: stopped")
+    admin.sees(f"db on {node}: .*, replicating")
+
+
+def move(admin: Administrator, node: str) -> None:
+    """A copy that has just started is refused until the primary has scored it."""
+    command = f"clusterportal-agent move database {node} --allow interruption && clusterportal-agent release database"
+    admin.until(f"the database moves to {node}", lambda: admin.run(node, command).returncode == 0, 90)
+
+
+def setting_is_mistyped(admin: Administrator, *nodes: str) -> None:
+    with no_server_stops(admin), contextlib.ExitStack() as stack:
+        for node in nodes:
+            stack.enter_context(mistyped_setting(admin, node))
+        admin.sees("monitor fails.*work_men")
+        admin.await_writes(100)
+
+
+def connections_run_out(admin: Administrator, primary: str, *_: str) -> None:
+    with no_server_stops(admin), no_free_connection(admin, primary):
+        admin.sees("monitor fails.*too many clients")
+
+
+def limit_is_raised_on_the_primary_alone(admin: Administrator, primary: str, first: str, second: str) -> None:
+    higher = int(admin.must(primary, sql("show max_connections"))) + 10
+    raise_limit = f"echo 'max_connections = {higher}' >{SETTINGS}/limit.conf"
+    admin.must(first, raise_limit)
+    restart(admin, first)
+    move(admin, first)
+    for node in primary, second:
+        admin.sees(f"{node} warns.*cannot take over: max_connections")
+    with power_loss(admin, first):
+        admin.sees("2 of 3 votes")
+    admin.sees(rf"db on {first}: primary")
+    for node in primary, second:
+        admin.must(node, raise_limit)
+        restart(admin, node)
+
+
+def standby_is_promoted_by_mistake(admin: Administrator, primary: str, first: str, second: str) -> None:
+    with stray_promotion(admin, second):
+        admin.sees(f"db on {second}: needs rebuild")
+    admin.await_writes(50)
+    with power_loss(admin, primary):
+        admin.until("it is fenced", admin.lab.host(primary).group.runs)
+        admin.sees(f"db on ({first}|{primary}): primary")
+    admin.sees("3 of 3 votes")
+    admin.must(second, "systemctl restart clusterportal-agent")
+    admin.sees(f"{second} warns.*has diverged")
+
+
+def archive_hangs_during_a_move(admin: Administrator, primary: str, first: str, second: str) -> None:
+    settings = "archive_mode = on\narchive_command = 'while test -e /run/archive-hangs; do sleep 1; done'"
+    for node in NODES:
+        admin.must(node, f'echo "{settings}" >{SETTINGS}/archive.conf')
+    restart(admin, first)
+    began = time.monotonic()
+    move(admin, first)
+    admin.recover()
+    usual = admin.client.longest_pause(began)
+    with hung_archive(admin, first):
+        began = time.monotonic()
+        move(admin, second)
+        admin.await_writes()
+    pause = admin.client.longest_pause(began)
+    print(f"  a move pauses writes for {usual:.1f} s, and for {pause:.1f} s with a hung archive")
+    if pause > 10:
+        raise Failure("The move took more than 10 s.")
+
+
+def redis_cannot_save(admin: Administrator, primary: str, *_: str) -> None:
+    with full_disk(admin, primary):
+        # A full file system still has a few blocks for the client's small rows.
+        admin.run("client", f"head -c 5M /dev/urandom | {admin.database.session} -x set ballast")
+        admin.sees(rf"db on (?!{primary})\w+: primary")
+        admin.await_writes()
+
+
 COMMON = [primary_loses_power, primary_crashes, primary_hangs, one_standby_lags, only_a_stale_standby_is_left,
           former_primary_boots_as_the_next_one_dies, standbys_shut_down_first, stale_copy_is_accepted]
 STORIES = {
-    "redis": COMMON,
+    "redis": [*COMMON, redis_cannot_save],
     "postgresql": [*COMMON, crash_during_a_query, disk_fills_up, last_standby_leaves, primary_diverges,
-                   old_image_of_the_primary_is_restored, rebuild_is_refused],
+                   old_image_of_the_primary_is_restored, rebuild_is_refused, setting_is_mistyped, connections_run_out,
+                   limit_is_raised_on_the_primary_alone, standby_is_promoted_by_mistake, archive_hangs_during_a_move],
 }

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Promotion;
 
 namespace ClusterPortal.Agent.Core.Databases;
 
@@ -15,6 +16,9 @@ public enum ComparisonResult
 
     /// <summary>The nodes may have acknowledged writes that all running copies lack.</summary>
     Missing,
+
+    /// <summary>No primary is recorded, and the nodes hold different databases. Only an operator knows which one matters.</summary>
+    Unrelated,
 }
 
 public sealed record Comparison(ComparisonResult Result, IReadOnlyList<string> Nodes);
@@ -27,10 +31,26 @@ public enum CopyFault
     LogRemoved,
 }
 
+public enum Divergence
+{
+    None,
+
+    /// <summary>The copy has gone on where the next primary left their common history. That place is known, so it can be rewound.</summary>
+    Overrun,
+
+    /// <summary>The copy has a history of its own, which may have the name of a recorded one.</summary>
+    OtherHistory,
+}
+
 /// <summary>What one table says about the copies of a clone. docs/dev/protocol.md argues why a current copy lacks no write.</summary>
 /// <param name="nodes">Those that may run a copy.</param>
 public sealed class CopyComparison(AttributeTable table, string clone, IReadOnlyList<string> nodes)
 {
+    /// <summary>What pgsqlms gives the first copy that starts. Any higher score comes from a primary.</summary>
+    private const int FirstScore = 1;
+
+    private static readonly Comparison Unavailable = new(ComparisonResult.Unavailable, []);
+
     public PrimaryRecord? Record { get; } = PrimaryRecord.In(table, clone);
 
     /// <value>The member whose copy has that role, failed or not.</value>
@@ -46,6 +66,11 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     internal bool HasDeadline =>
         Record is { HasDeadline: true } && Members.Select(StateOf).All(copy => copy.Facts is not null || copy == CopyState.Stopped);
 
+    /// <value>No member's copy runs or is starting.</value>
+    internal bool AreAllStopped => !Members.Any(IsActive);
+
+    internal int ReplicatingCopies => Members.Count(node => FactsOf(node)?.Phase == CopyPhase.Replicating);
+
     internal string Clone => clone;
 
     internal IReadOnlyList<string> Nodes => nodes;
@@ -58,46 +83,56 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <param name="isLate">Copies that have not answered by now count as stopped.</param>
     public Comparison Compare(ulong? round, bool isLate)
     {
-        if (Record is not { } record || Members.Any(node => StateOf(node) is { Role: not CopyRole.Stopped, Facts: null }))
-            return new(ComparisonResult.Unavailable, []);
+        // An agent older than 0.5.0 does not tell what its copy has.
+        if (Members.Any(node => StateOf(node) is { Role: not CopyRole.Stopped, Facts: null }))
+            return Unavailable;
+
+        // A primary that has left no record gives nothing to compare with.
+        if (Record is null && Primary is not null)
+            return Unavailable;
+
+        // A copy that is still starting may be the latest one.
         var answered = Members.Where(node => HasAnswered(node, round)).ToList();
-        var awaited = Members.Except(answered, StringComparer.Ordinal)
-            .Where(node => FactsOf(node)?.Phase is not (null or CopyPhase.Stopped or CopyPhase.NeedsRebuild)).ToList();
+        var awaited = Members.Except(answered, StringComparer.Ordinal).Where(IsActive).ToList();
         if (awaited.Count > 0 && !isLate)
             return new(ComparisonResult.Pending, awaited);
+
+        if (Record is not { } record)
+            return CompareFirstCopies(answered);
+
+        // The operator has given up whatever the accepted copy lacks.
         if (record.Stage == PrimaryStage.Accepted)
             return new(answered.Contains(record.Node) ? ComparisonResult.Current : ComparisonResult.Missing, [record.Node]);
-        if (Members.Where(WasPromotedByHand).ToList() is [_, ..] forked)
-            return new(ComparisonResult.Missing, forked);
 
-        var ranked = answered.Where(node => RankOf(node) is not null).ToList();
-        var best = ranked.FindAll(node => RankOf(node) == ranked.Max(RankOf) && RankOf(node)?.Offset >= record.Floor.Offset);
-        // A server that has restarted has no position. If it has lost its data too, it must not overwrite the others.
-        if (best is [] && record.IsInMemory && answered.Contains(record.Node) && (record.IsPersistent || ranked is []))
-            best = [record.Node];
-        var unheard = nodes.Except(record.IsInMemory ? answered : ranked, StringComparer.Ordinal)
-            .Where(node => node != record.Node && !MarkOf(node).IsCovered).ToList();
-        // The last primary has every write, unless its disk was restored. Another copy would show that.
-        var isEnough = best.Contains(record.Node)
-            ? answered.Count > 1 || unheard.TrueForAll(node => FactsOf(node)?.Phase == CopyPhase.NeedsRebuild)
-            : unheard is [] || !record.IsSynchronous;
-        return best is not [] && isEnough ? new(ComparisonResult.Current, best)
-            : new(ComparisonResult.Missing, [.. unheard.Prepend(record.Node).Except(answered, StringComparer.Ordinal)]);
+        // Clients may have written to a copy that somebody promoted by hand.
+        var promotedByHand = Members.Where(WasPromotedByHand).ToList();
+        if (promotedByHand.Count > 0)
+            return new(ComparisonResult.Missing, promotedByHand);
+
+        var latest = Latest(record, answered);
+        var unheard = UnheardStandbys(record, answered);
+        if (HaveEveryWrite(latest, record, answered, unheard))
+            return new(ComparisonResult.Current, latest);
+        return new(ComparisonResult.Missing, [.. unheard.Prepend(record.Node).Except(answered, StringComparer.Ordinal)]);
     }
 
     /// <summary>Null: it may run. A copy that has diverged would confirm commits that it does not have.</summary>
     public CopyFault? FaultOf(string node, CopyReading copy)
     {
         ArgumentNullException.ThrowIfNull(copy);
-        var primary = Primary;
-        if (Record is not { } record || copy.IsInMemory || copy.IsPrimary || (primary is not null && FactsOf(primary) is null))
+        if (Record is not { } record || copy.IsInMemory || copy.IsPrimary)
             return null;
-        var depth = record.DepthOf(copy.Position.History, copy.Parent);
-        return copy.Database != record.Database ? CopyFault.OtherDatabase
-            : depth < 0 || IsAbandoned(node, depth) || copy.Applied > record.EndOf(depth, node) ? CopyFault.Diverged
-            : primary == record.Node && copy is { HasArchive: false, IsStreaming: false, IsRecovering: false }
-                && copy.Position.Offset < record.OldestLog ? CopyFault.LogRemoved
-            : null;
+        // A primary under an agent older than 0.5.0 does not keep the record up to date.
+        if (Primary is { } primary && FactsOf(primary) is null)
+            return null;
+        if (copy.Database != record.Database)
+            return CopyFault.OtherDatabase;
+        if (IsOnOtherHistory(node, copy, record) || HasOverrun(node, copy, record))
+            return CopyFault.Diverged;
+        var hasNoSource = copy is { HasArchive: false, IsStreaming: false, IsRecovering: false };
+        if (hasNoSource && Primary == record.Node && copy.Position.Offset < record.OldestLog)
+            return CopyFault.LogRemoved;
+        return null;
     }
 
     /// <summary>To be stored before the node's server can connect to a primary.</summary>
@@ -125,14 +160,108 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
         return [StartOf(node), .. Changed(others), record, .. Changed(covered.Where(_ => copy.Applied == copy.Position.Offset))];
     }
 
+    /// <summary>
+    /// Takes back the writes of <see cref="Promote"/>, last first, so that a power loss leaves a state which the promotion has passed
+    /// through. A count of starts never goes back.
+    /// </summary>
+    public IEnumerable<AttributeValue> Withdraw(string node, CopyReading copy)
+    {
+        var earlier = new Stack<AttributeValue>();
+        var written = table;
+        foreach (var write in Promote(node, copy).Where(write => write != StartOf(node)))
+        {
+            earlier.Push(write with { Value = written.Find(write.Key)?.Value });
+            written = written.With(write);
+        }
+
+        return earlier;
+    }
+
     /// <summary>Somebody has started a former primary by hand. It must not replace the record.</summary>
     internal bool IsStray(string node, CopyReading copy) => Record is { } record && record.Database == copy.Database
         && (record.Forks.Any(fork => fork.History == copy.Position.History) || IsAbandoned(node, record.DepthOf(copy.Position.History))
             || (record.Node != node && StateOf(record.Node).Role == CopyRole.Primary));
 
+    /// <summary>Of a copy whose fault is <see cref="CopyFault.Diverged"/>.</summary>
+    internal Divergence DivergenceOf(string node, CopyReading copy) =>
+        IsOnOtherHistory(node, copy, Record!) ? Divergence.OtherHistory : Divergence.Overrun;
+
+    internal bool IsAccepted(string node) => Record is { Stage: PrimaryStage.Accepted } && Record.Node == node;
+
     internal CopyMark MarkOf(string node) => CopyMark.In(table, clone, node);
 
     internal bool IsStopped(string node) => StateOf(node) is { Role: CopyRole.Stopped, Wants: CopyAction.None };
+
+    /// <summary>Packages create an empty database on every node, and the OCF agent would promote whichever starts first.</summary>
+    private Comparison CompareFirstCopies(List<string> answered)
+    {
+        var identified = answered.FindAll(node => FactsOf(node)!.Database != CopyFacts.Unknown);
+        var databases = identified.Select(node => FactsOf(node)!.Database).Distinct(StringComparer.Ordinal);
+        if (databases.Skip(1).Any())
+            return new(ComparisonResult.Unrelated, [.. identified.Order(StringComparer.Ordinal)]);
+
+        // A second copy of the database, or a score from a primary, shows that it has been replicated.
+        if (identified is not [var only] || CopyAttributes.ScoreIn(table, clone, only) > FirstScore)
+            return Unavailable;
+
+        var unseen = nodes.Except(answered, StringComparer.Ordinal).Where(node => !NeedsRebuild(node)).ToList();
+        return unseen.Count > 0 ? new(ComparisonResult.Missing, unseen) : Unavailable;
+    }
+
+    /// <summary>The copies that have come furthest in the recorded history, provided that they have reached its floor.</summary>
+    private List<string> Latest(PrimaryRecord record, List<string> answered)
+    {
+        var highest = answered.Max(RankOf);
+        if (highest?.Offset >= record.Floor.Offset)
+            return answered.FindAll(node => RankOf(node) == highest);
+
+        // An in-memory primary forgets its position in a restart. If it has lost its data too, it must not overwrite the others.
+        var hasRestarted = record.IsInMemory && answered.Contains(record.Node);
+        var losesNothing = record.IsPersistent || highest is null;
+        return hasRestarted && losesNothing ? [record.Node] : [];
+    }
+
+    /// <summary>The standbys that may have confirmed a write beyond the floor, and have not shown what they have.</summary>
+    private List<string> UnheardStandbys(PrimaryRecord record, List<string> answered)
+    {
+        var heard = answered.Where(node => record.IsInMemory || RankOf(node) is not null);
+        return [.. nodes.Except(heard, StringComparer.Ordinal).Where(node => node != record.Node && !MarkOf(node).IsCovered)];
+    }
+
+    private bool HaveEveryWrite(List<string> latest, PrimaryRecord record, List<string> answered, List<string> unheard)
+    {
+        if (latest.Count == 0)
+            return false;
+
+        // The last primary has every write, unless its disk was restored. Another copy would show that.
+        if (latest.Contains(record.Node))
+            return answered.Count > 1 || unheard.TrueForAll(NeedsRebuild);
+
+        // Asynchronous replication promises no more than the floor.
+        if (!record.IsSynchronous)
+            return true;
+
+        // Any standby may have been the only one to confirm a write.
+        return unheard.Count == 0;
+    }
+
+    private bool IsOnOtherHistory(string node, CopyReading copy, PrimaryRecord record)
+    {
+        var depth = record.DepthOf(copy.Position.History, copy.Parent);
+        if (depth < 0 || IsAbandoned(node, depth))
+            return true;
+
+        // Two servers that are promoted without knowing of each other choose the same timeline number.
+        return copy.Forks is [.., var fork] && !record.MayBeginAt(depth, fork);
+    }
+
+    /// <summary>The copy has replayed writes that the next primary never had.</summary>
+    private static bool HasOverrun(string node, CopyReading copy, PrimaryRecord record) =>
+        copy.Applied > record.EndOf(record.DepthOf(copy.Position.History, copy.Parent), node);
+
+    private bool IsActive(string node) => FactsOf(node)?.Phase is not (null or CopyPhase.Stopped or CopyPhase.NeedsRebuild);
+
+    private bool NeedsRebuild(string node) => FactsOf(node)?.Phase == CopyPhase.NeedsRebuild;
 
     private IEnumerable<AttributeValue> Changed(IEnumerable<CopyMark> marks) =>
         marks.Where(mark => mark != MarkOf(mark.Node)).Select(mark => mark.ToValue());
@@ -142,7 +271,7 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     private bool HasAnswered(string node, ulong? round) => StateOf(node) is { Role: CopyRole.Secondary, Failed: false }
         && FactsOf(node) is { Phase: CopyPhase.Comparable } facts && facts.Round == (round ?? facts.Round);
 
-    /// <summary>It continues the recorded history, and the last primary has not gone on without it. Clients may have used it.</summary>
+    /// <summary>The copy has forked from the last primary's history, and that primary has not recorded later writes of its own.</summary>
     private bool WasPromotedByHand(string node) => FactsOf(node) is { Phase: CopyPhase.NeedsRebuild } facts
         && facts.Parent == Record!.Floor.History && MarkOf(node) is { IsCovered: false, LastHistory: null };
 

@@ -25,12 +25,20 @@ public enum CopyPhase
 /// <param name="Round">The promotion step that had begun before the position was read.</param>
 public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, string Parent = "-", ulong Round = 0)
 {
+    internal const string Unknown = "-";
+
+    /// <value>The identifier of a comparable copy on disk. Agents of 0.5.0 neither write nor read it.</value>
+    public string Database { get; init; } = Unknown;
+
     /// <summary>Null: the node is absent, has not looked at its copy, or has an agent older than 0.5.0.</summary>
     public static CopyFacts? In(AttributeTable table, string clone, string node) =>
-        CopyState.In(table, clone, node).Facts?.Split(' ') is [var phase, var history, var offset, var parent, var round, ..]
+        CopyState.In(table, clone, node).Facts?.Split(' ') is [var phase, var history, var offset, var parent, var round, .. var later]
             ? new((CopyPhase)CopyState.Number(phase), new(history, CopyState.Number(offset)), parent, CopyState.Number(round))
+            {
+                Database = later.FirstOrDefault(Unknown),
+            }
             : null;
 
-    public string ToText() =>
-        string.Create(CultureInfo.InvariantCulture, $"{(int)Phase} {Position.History ?? "-"} {Position.Offset} {Parent} {Round}");
+    public string ToText() => string.Create(CultureInfo.InvariantCulture,
+        $"{(int)Phase} {Position.History ?? "-"} {Position.Offset} {Parent} {Round} {Database}");
 }

@@ -22,6 +22,7 @@ public static class CopyRatings
         return comparison.Result switch
         {
             ComparisonResult.Pending => rating with { IsPending = true },
+            ComparisonResult.Unrelated => rating with { Veto = $"{nodes} hold different databases, and none has been the primary" },
             ComparisonResult.Missing => rating with { Veto = Missing(clone, nodes) },
             _ when !comparison.Nodes.Contains(node, StringComparer.Ordinal) =>
                 rating with { Veto = $"{clone} has later writes on {nodes}" },

@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Contracts;
+
 namespace ClusterPortal.Agent.Core.Databases;
 
 /// <summary>A place in a database's log.</summary>
@@ -27,6 +29,11 @@ public sealed record CopyReading(string Database, LogPosition Position)
     public bool IsRecovering { get; init; }
 
     public bool IsStreaming { get; init; }
+
+    public bool IsReplayPaused { get; init; }
+
+    /// <value>What keeps the server from accepting writes, now or after a promotion, if anything does.</value>
+    public Sentence? WriteObstacle { get; init; }
 
     /// <value>It forgets its position in a restart, and replaces its data by itself if it cannot follow.</value>
     public bool IsInMemory { get; init; }

@@ -12,6 +12,7 @@ public sealed class CopyTracker(string node)
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(6);
 
     private RecordKeeper _keeper = new(node);
+    private ReplayProgress _replay = new(Tolerance);
     private Instant _vacantSince = Instant.Never;
     private Instant _unwellSince = Instant.Never;
     private (ulong Floor, Instant Until) _goal = (ulong.MaxValue, Instant.Past);
@@ -24,12 +25,20 @@ public sealed class CopyTracker(string node)
     /// <value>It has been behind, or as primary unable to commit, for longer than a failover explains.</value>
     public bool IsUnwell { get; private set; }
 
+    public bool ReplayStandsStill => _replay.StandsStill;
+
     /// <summary>The server has begun or ended an action, so earlier readings no longer hold.</summary>
     /// <param name="held">What was found in a copy that needs a rebuild.</param>
     public void Enter(CopyPhase phase, CopyReading? held = null)
     {
-        (Facts, _keeper, _goal) = (new(phase, Parent: held?.Parent ?? "-"), new(node), (ulong.MaxValue, Instant.Past));
-        (_vacantSince, _unwellSince, IsLate, IsUnwell) = (Instant.Never, Instant.Never, false, false);
+        Facts = new(phase, Parent: held?.Parent ?? CopyFacts.Unknown);
+        IsLate = false;
+        IsUnwell = false;
+        _keeper = new(node);
+        _replay = new(Tolerance);
+        _goal = (ulong.MaxValue, Instant.Past);
+        _vacantSince = Instant.Never;
+        _unwellSince = Instant.Never;
     }
 
     /// <summary>While the server runs.</summary>
@@ -43,16 +52,7 @@ public sealed class CopyTracker(string node)
         var isVacant = !holdsRole && (copies.Primary is null || copies.Round > 0);
         _vacantSince = isVacant ? Instant.Min(_vacantSince, now) : Instant.Never;
         IsLate = isVacant && now - _vacantSince >= RecoveryDeadline;
-        Facts = reading switch
-        {
-            _ when holdsRole => new(CopyPhase.Primary),
-            not null when copies.FaultOf(node, reading) is not null => new(CopyPhase.NeedsRebuild, Parent: reading.Parent),
-            { IsEmpty: true, IsRecovering: false } when isVacant && HasLostData(copies.Record, reading) => new(CopyPhase.NeedsRebuild),
-            { IsPrimary: false, IsRecovering: false } when isVacant =>
-                new(CopyPhase.Comparable, reading.Position, reading.Parent, copies.Round),
-            _ when isVacant || (reading is null && copies.Record is null) => new(CopyPhase.Recovering),
-            _ => new(reading is { IsStreaming: true } && KeepsUp(copies.Record, reading, now) ? CopyPhase.Replicating : CopyPhase.Behind),
-        };
+        Facts = holdsRole ? new(CopyPhase.Primary) : JudgeStandby(copies, reading, isVacant, now);
         var isUnwell = holdsRole ? reading?.ReadyStandbys < reading?.NeededStandbys : Facts.Phase == CopyPhase.Behind;
         _unwellSince = isUnwell ? Instant.Min(_unwellSince, now) : Instant.Never;
         IsUnwell = isUnwell && now - _unwellSince >= Tolerance;
@@ -63,6 +63,35 @@ public sealed class CopyTracker(string node)
         return copies is { Record: not null, Primary: { } primary } && copies.FactsOf(primary) is null
             ? [new(PrimaryRecord.KeyOf(copies.Clone), Value: null)]
             : [];
+    }
+
+    private CopyFacts JudgeStandby(CopyComparison copies, CopyReading? reading, bool isVacant, Instant now)
+    {
+        if (reading is null)
+            return new(isVacant || copies.Record is null ? CopyPhase.Recovering : CopyPhase.Behind);
+        if (copies.FaultOf(node, reading) is not null)
+            return new(CopyPhase.NeedsRebuild, Parent: reading.Parent);
+        if (isVacant)
+            return OfferForComparison(copies, reading);
+
+        _replay.Take(reading, now);
+        var receives = reading.IsStreaming && KeepsUp(copies.Record, reading, now);
+        var couldTakeOver = receives && !_replay.StandsStill && reading.WriteObstacle is null;
+        return new(couldTakeOver ? CopyPhase.Replicating : CopyPhase.Behind);
+    }
+
+    private CopyFacts OfferForComparison(CopyComparison copies, CopyReading reading)
+    {
+        if (reading.IsRecovering)
+            return new(CopyPhase.Recovering);
+        if (reading.IsEmpty && HasLostData(copies.Record, reading))
+            return new(CopyPhase.NeedsRebuild);
+        if (reading.IsPrimary)
+            return new(CopyPhase.Recovering);
+        return new(CopyPhase.Comparable, reading.Position, reading.Parent, copies.Round)
+        {
+            Database = reading.IsInMemory ? CopyFacts.Unknown : reading.Database,
+        };
     }
 
     /// <summary>Of an empty server: it has restarted without its files, and would empty the others.</summary>

@@ -69,6 +69,18 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
         : Stage == PrimaryStage.Promoting && parent == Floor.History ? Forks.Count + 1
         : Forks.ToList().FindIndex(fork => fork.History == history);
 
+    /// <summary>Whether the recorded history of that depth can be the one that left its parent at this place.</summary>
+    internal bool MayBeginAt(int depth, LogPosition fork)
+    {
+        // The record does not say where its oldest history began.
+        if (depth == 0)
+            return true;
+        // The promotion that is under way forks after all that its copy had replayed.
+        if (depth > Forks.Count)
+            return fork.Offset >= Floor.Offset;
+        return fork == Forks[depth - 1];
+    }
+
     internal ulong EndOf(int depth, string node) => depth < Forks.Count ? Forks[depth].Offset
         : depth == Forks.Count && Stage == PrimaryStage.Promoting && node != Node ? End
         : ulong.MaxValue;

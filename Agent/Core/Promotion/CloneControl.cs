@@ -20,7 +20,7 @@ internal sealed class CloneControl(LocalCopy copy)
         if (copy.IsCoordinated)
             await copy.Session.AwaitQuorum();
         await copy.Session.WaitUntil(() => copy.Now >= copy.YieldsUntil || copy.Watch.Copies.Primary is not null, None);
-        copy.DemotedAt = Instant.Past;
+        copy.OnStarting();
         if (await ProbeBeforeStart() is { CannotRun: true } before && copy.IsCoordinated)
             return ActionResult.Failed(before.Detail) with { DidNothing = true };
         if (await Clear(longest) is { Ok: false } refused)
@@ -40,10 +40,11 @@ internal sealed class CloneControl(LocalCopy copy)
         if (copy.State.Failed && await copy.TryKill())
             return ActionResult.Done;
         var mayRefuse = copy is { IsCoordinated: false, IsHealthy: true }; // DRBD does while its device is open
-        copy.IsInDoubt |= copy.IsPrimary; // until a probe has seen it stopped
+        if (copy.IsPrimary)
+            copy.OnRoleDoubted();
         if (copy.IsPrimary && await copy.Act(CopyAction.Demote, timeout, cancellation) is { Ok: false } refused && mayRefuse)
             return refused;
-        copy.IsHeld = false;
+        copy.OnRoleReleased();
         var stop = copy is { IsCoordinated: true, State.Role: CopyRole.Stopped } ? ActionResult.Done
             : await copy.Act(CopyAction.Stop, timeout, cancellation);
         return stop.Ok || (!cancellation.IsCancellationRequested && await copy.TryKill()) ? ActionResult.Done : stop;
@@ -123,7 +124,7 @@ internal sealed class CloneControl(LocalCopy copy)
     {
         if (copy.Watch is { Phase: CopyPhase.Replicating } or { Phase: CopyPhase.Primary, Reading.Followers.Count: > 0 })
             copy.Turns.FailedNotice = null;
-        return word.Condition == ResourceCondition.Running && copy.Turns.FailedNotice is { } notice
+        return word is { Condition: ResourceCondition.Running, IsImpaired: false } && copy.Turns.FailedNotice is { } notice
             ? ResourceWord.Impaired($"its notification {notice.Kind} failed: {notice.Reason}")
             : word;
     }

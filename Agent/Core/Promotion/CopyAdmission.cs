@@ -32,8 +32,12 @@ internal sealed class CopyAdmission(LocalCopy copy)
 
     private async Routine<Sentence?> Examine(CopyReading? reading)
     {
-        if (copy.Host.Database is IDiskDatabase disk)
-            copy.Watch.Hold.Examine(await disk.LookAtFiles(), Copies, reading);
+        if (copy.Host.Database is not IDiskDatabase disk)
+            return copy.Hold;
+        if (Copies.IsAccepted(copy.Session.Node))
+            await disk.NoteDivergence(Divergence.None);
+        copy.Watch.Hold.Examine(await disk.LookAtFiles(), Copies, reading);
+        await copy.Watch.NoteDivergence();
         return copy.Hold;
     }
 }

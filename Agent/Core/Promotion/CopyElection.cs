@@ -8,6 +8,8 @@ namespace ClusterPortal.Agent.Core.Promotion;
 /// <summary>The last check before a promotion. The coordinator may have chosen by a score or a position that has changed since.</summary>
 internal sealed class CopyElection(LocalCopy copy)
 {
+    private Candidacy? _recorded;
+
     /// <summary>Before the copy asks for its turn. Null: it may go on.</summary>
     public async Routine<Sentence?> Check()
     {
@@ -32,8 +34,26 @@ internal sealed class CopyElection(LocalCopy copy)
             return await session.Store([new(PrimaryRecord.KeyOf(clone), Value: null)]) ? null : copy.NoQuorum();
         if (reading is null || comparison.Result != ComparisonResult.Current || !comparison.Nodes.Contains(node, StringComparer.Ordinal))
             return $"the copies of {clone} are being compared";
+        _recorded = new(copies, reading);
         var formerScore = new AttributeValue(CopyAttributes.ScoreKey(clone, copies.Record!.Node), Value: null);
         return await session.Store([.. copies.Promote(node, reading), formerScore, .. database.Endorse(node)]) ? null : copy.NoQuorum();
+    }
+
+    /// <summary>
+    /// In the same turn, after a failed promotion. A server that has ended without a new history has accepted no write, so the former
+    /// primary is still the last one.
+    /// </summary>
+    public async Routine Withdraw()
+    {
+        if (_recorded is not { } before || copy.Host.Database is not IDiskDatabase disk || !await disk.Kill())
+            return;
+        var control = await disk.ReadControlFile();
+        if (control.CrashedAsPrimary || control.Reading?.Position.History != before.Reading.Position.History)
+            return;
+        if (await copy.Session.Read(CancellationToken.None) is null || copy.Watch.Copies.Record?.Stage != PrimaryStage.Promoting)
+            return;
+        var writes = before.Copies.Withdraw(copy.Session.Node, before.Reading);
+        await copy.Session.Store(writes.TakeWhile(_ => copy.Watch.Copies.Round == before.Copies.Round));
     }
 
     private async Routine<Sentence?> Objection(ulong? round)
@@ -45,7 +65,10 @@ internal sealed class CopyElection(LocalCopy copy)
             || !watch.Rate(score: null, round, copy.Now >= (watch.IsLate ? least : most)).IsPending, CancellationToken.None))
             return copy.NoQuorum();
         var rating = watch.Rate(copy.Score, round, isLate: true);
-        return rating.Veto ?? (copy.IsHealthy && rating.Score >= 0 ? null
+        return copy.PromotionObstacle ?? rating.Veto ?? (copy.IsHealthy && rating.Score >= 0 ? null
             : (Sentence)$"{copy.Clone.Name} has no promotion score: it is stopped here, or its data is not up to date");
     }
+
+    /// <summary>What the election saw before it changed the record.</summary>
+    private sealed record Candidacy(CopyComparison Copies, CopyReading Reading);
 }

@@ -19,16 +19,25 @@ internal sealed class CopyHold(string node)
     /// <value>The reading that shows the fault.</value>
     public CopyReading? Reading => _finding?.Reading;
 
-    public void Release() => (_finding, Rebuilder) = (null, null);
+    /// <value>What has been found, and is not noted in the data yet.</value>
+    public Divergence Unnoted => _finding?.Unnoted ?? Divergence.None;
+
+    public void Release()
+    {
+        _finding = null;
+        Rebuilder = null;
+    }
 
     /// <summary>Before a start.</summary>
     /// <param name="reading">Null: only the files are looked at.</param>
-    public Sentence? Examine(DataFiles files, CopyComparison copies, CopyReading? reading)
+    public void Examine(DataFiles files, CopyComparison copies, CopyReading? reading)
     {
-        _finding = files.Stamp is null ? new($"{files.Folder} holds no database", Stamp: null)
-            : files.FullFolder is { } full ? new($"the disk of {full} is full", files.Stamp) { IsDiskFull = true }
-            : Judge(files, copies, reading);
-        return Reason;
+        if (files.Stamp is null)
+            _finding = new($"{files.Folder} holds no database", Stamp: null);
+        else if (files.FullFolder is { } full)
+            _finding = new($"the disk of {full} is full", files.Stamp) { IsDiskFull = true };
+        else
+            _finding = Judge(files, copies, reading);
     }
 
     /// <summary>A hold ends with its cause, or when somebody replaces the data.</summary>
@@ -43,16 +52,30 @@ internal sealed class CopyHold(string node)
             Examine(files, copies, stamp == found.Stamp ? found.Reading : null);
     }
 
-    private Finding? Judge(DataFiles files, CopyComparison copies, CopyReading? reading) =>
-        reading is null || copies.FaultOf(node, reading) is not { } fault ? null : new(fault switch
+    private Finding? Judge(DataFiles files, CopyComparison copies, CopyReading? reading)
+    {
+        if (reading is null)
+            return null;
+        var primary = copies.Record?.Node ?? copies.Clone;
+        var diverged = new Finding($"it has diverged from the history of {primary}", files.Stamp, reading);
+        // A later timeline can have the number of this copy's own, and even begin at the same place. So the note is final.
+        if (files.Divergence != Divergence.None && !copies.IsAccepted(node))
+            return diverged;
+        return copies.FaultOf(node, reading) switch
         {
-            CopyFault.OtherDatabase => $"it is not a copy of the database on {copies.Record!.Node}",
-            CopyFault.Diverged => $"it has diverged from the history of {copies.Record!.Node}",
-            _ => $"it needs WAL that {copies.Record!.Node} has already removed",
-        }, files.Stamp, reading);
+            CopyFault.OtherDatabase => new($"it is not a copy of the database on {primary}", files.Stamp, reading),
+            CopyFault.LogRemoved => new($"it needs WAL that {primary} has already removed", files.Stamp, reading),
+            // Until a promotion has succeeded it can be withdrawn, and then nothing has diverged from it.
+            CopyFault.Diverged when copies.Record!.Stage != PrimaryStage.Promoted => diverged,
+            CopyFault.Diverged => diverged with { Unnoted = copies.DivergenceOf(node, reading) },
+            _ => null,
+        };
+    }
 
     private sealed record Finding(Sentence Reason, long? Stamp, CopyReading? Reading = null)
     {
         public bool IsDiskFull { get; init; }
+
+        public Divergence Unnoted { get; init; }
     }
 }

@@ -14,9 +14,17 @@ public sealed class CopyStatus
 
     internal CopyStatus(LocalCopy copy) => _copy = copy;
 
-    public CopyRating Rating => IsCurrent
-        ? Watch.Rate(_copy.KeptScore ?? (_copy.IsHealthy || _copy.IsPrimary ? _copy.Score : null))
-        : new(Score: null, []);
+    public CopyRating Rating
+    {
+        get
+        {
+            if (!IsCurrent)
+                return new(Score: null, []);
+            var score = _copy.IsHealthy || _copy.IsPrimary ? _copy.Score : null;
+            var rating = Watch.Rate(_copy.KeptScore ?? score);
+            return _copy.PromotionObstacle is { } obstacle ? rating with { Veto = obstacle, IsPending = false } : rating;
+        }
+    }
 
     /// <value>Null: it does not run, or has failed.</value>
     public CopyReport? Report => !_copy.IsHealthy ? null : new(Name, _copy.IsPrimary, IsCurrent ? _copy.Score : null)
@@ -30,19 +38,31 @@ public sealed class CopyStatus
         NeededStandbys = Watch.Reading?.NeededStandbys is > 0 and var needed ? needed : null,
     };
 
+    public IEnumerable<string> Warnings => new[] { Warning, StandstillWarning }.OfType<string>();
+
+    /// <value>About this copy alone.</value>
     public string? Warning => Watch switch
     {
         { Hold: { NeedsRebuild: true, Reason: { } reason } } => NodeWarning.Of(NodeWarning.CopyNeedsRebuild, $"{Name}: {reason}"),
+        { Phase: CopyPhase.Primary, Reading.WriteObstacle: { } obstacle } =>
+            NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {obstacle}"),
+        { Reading.WriteObstacle: { } obstacle } => NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it cannot take over: {obstacle}"),
+        { IsUnwell: true, Phase: CopyPhase.Behind, ReplayStandsStill: true } =>
+            NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: its replay is paused, or waits for a query"),
         { IsUnwell: true, Phase: CopyPhase.Primary, Reading: { } primary } => NodeWarning.Of(NodeWarning.CannotCommit,
             $"{Name}: no write succeeds. Standbys that replicate: {primary.ReadyStandbys}, needed: {primary.NeededStandbys}"),
         { IsUnwell: true, Phase: CopyPhase.Behind, Reading.IsStreaming: true } =>
             NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it does not keep up with the primary"),
         { IsUnwell: true, Phase: CopyPhase.Behind } =>
             NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it receives nothing from the primary"),
-        { IsLate: true, Reading.Position: var (history, offset) } when Deadlock() is { } why =>
-            NodeWarning.Of(NodeWarning.NoCurrentCopy, $"{Name}: {why}. This copy ends at offset {offset} of history {history}"),
+        { IsLate: true, Reading: { } reading } when Deadlock() is { } why => NoCurrentCopy(why, reading.Position),
         _ => null,
     };
+
+    /// <value>A rebuild needs a primary. When no copy can become one, a held copy is offered for acceptance.</value>
+    private string? StandstillWarning => Watch is { AreAllStopped: true, Hold.Reading: { } held }
+        ? NoCurrentCopy($"no copy of the last primary's data runs", held.Position)
+        : null;
 
     private CopyWatch Watch => _copy.Watch;
 
@@ -66,6 +86,9 @@ public sealed class CopyStatus
             RulesOut = true,
             Detail = Sentence.Text(reason),
         };
+
+    private string NoCurrentCopy(Sentence why, LogPosition end) =>
+        NodeWarning.Of(NodeWarning.NoCurrentCopy, $"{Name}: {why}. This copy ends at offset {end.Offset} of history {end.History}");
 
     /// <summary>Null: some copy can be promoted.</summary>
     private Sentence? Deadlock()

@@ -6,20 +6,19 @@ using ClusterPortal.Agent.Core.Routines;
 namespace ClusterPortal.Agent.Core.Promotion;
 
 /// <summary>Reads a copy's database every second, and carries out what <see cref="CopyTracker"/> makes of that.</summary>
-internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSession session)
+/// <param name="isRestarting">The copy starts again at once after its stop, so a comparison should wait for it.</param>
+internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSession session, Func<bool> isRestarting)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly CopyTracker _tracker = new(session.Node);
     private (string? Primary, ulong Round) _seen;
+    private Instant _allStoppedSince = Instant.Never;
 
     /// <summary>Rises with each action, which voids the readings and writes that are under way.</summary>
     private int _generation;
 
     public bool IsPaused { get; private set; }
-
-    /// <value>The copy starts again at once after its stop, so a comparison should wait for it.</value>
-    public bool IsRestarting { get; set; }
 
     public CopyHold Hold { get; } = new(session.Node);
 
@@ -31,6 +30,11 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     public bool IsLate => _tracker.IsLate;
 
     public bool IsUnwell => _tracker.IsUnwell;
+
+    public bool ReplayStandsStill => _tracker.ReplayStandsStill;
+
+    /// <value>No copy has run or been starting for longer than a recovery takes.</value>
+    public bool AreAllStopped { get; private set; }
 
     public CopyComparison Copies => new(session.Table, host.Clone.Name, host.Nodes);
 
@@ -80,6 +84,22 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
         ? await session.Store(_tracker.Take(Copies, reading, holdsRole: true, session.Clock.Now))
         : Copies.Record is null);
 
+    /// <summary>Makes the hold of a stopped copy that has diverged outlast this agent. The next look repeats a failed attempt.</summary>
+    public async Routine NoteDivergence()
+    {
+        var isAtRest = Hold.Rebuilder is null && turns.State.Role == CopyRole.Stopped;
+        if (isAtRest && Hold.Unnoted != Divergence.None && host.Database is IDiskDatabase disk)
+            await disk.NoteDivergence(Hold.Unnoted);
+    }
+
+    private void TrackStandstill()
+    {
+        var now = session.Clock.Now;
+        var areStopped = Copies.AreAllStopped;
+        _allStoppedSince = areStopped ? Instant.Min(_allStoppedSince, now) : Instant.Never;
+        AreAllStopped = areStopped && now - _allStoppedSince >= CopyTracker.RecoveryDeadline;
+    }
+
     private void Enter(bool isPaused)
     {
         (IsPaused, _generation, Reading) = (isPaused, _generation + 1, null);
@@ -91,7 +111,7 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     {
         { Role: CopyRole.Primary } => CopyPhase.Primary,
         _ when Hold.NeedsRebuild => CopyPhase.NeedsRebuild,
-        { Role: CopyRole.Stopped } when !IsPaused && !IsRestarting => CopyPhase.Stopped,
+        { Role: CopyRole.Stopped } when !IsPaused && !isRestarting() => CopyPhase.Stopped,
         _ => CopyPhase.Recovering,
     };
 
@@ -112,7 +132,9 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
         // A standby may have followed a promotion that the earlier table does not show.
         if (generation != _generation || state.Role != turns.State.Role || copies.Record?.Floor.History != Copies.Record?.Floor.History)
             return;
-        (Reading, var before) = (reading, (IsLate, Hold.Reason is null));
+        var before = (IsLate, Hold.Reason is null, Reading?.WriteObstacle);
+        Reading = reading;
+        TrackStandstill();
         if (files is not null)
             Hold.Review(files, copies, reading);
         if (!runs)
@@ -120,8 +142,10 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
         var writes = runs ? _tracker.Take(copies, reading, holdsRole: state.Role == CopyRole.Primary, session.Clock.Now) : [];
         await session.Store(writes.TakeWhile(_ => generation == _generation));
         Publish();
-        if (before != (IsLate, Hold.Reason is null))
+        if (before != (IsLate, Hold.Reason is null, Reading?.WriteObstacle))
             host.Changed();
+        if (!runs)
+            await NoteDivergence();
     }
 
     private void Publish() => turns.Change(turns.State with { Facts = host.Database is null ? null : _tracker.Facts.ToText() });

@@ -11,6 +11,9 @@ public interface IDatabase
     /// <summary>Null: the server does not answer.</summary>
     Routine<CopyReading?> Read();
 
+    /// <summary>Asks the server whether it works, after its OCF agent has said that it does not.</summary>
+    Routine<ServerAnswer> Ask(TimeSpan longest);
+
     /// <summary>Ends a failed server that its OCF agent could not stop in time.</summary>
     /// <returns>False: the OCF agent has to stop it.</returns>
     Routine<bool> Kill();
@@ -31,11 +34,44 @@ public interface IDiskDatabase : IDatabase
 
     /// <summary>No process of the server is left.</summary>
     Routine<bool> HasEnded();
+
+    /// <summary>Sets <see cref="DataFiles.Divergence"/>.</summary>
+    Routine<bool> NoteDivergence(Divergence divergence);
+
+    /// <summary>The server's own words for why it has just ended or refused to start; empty if it left none.</summary>
+    Routine<string> LastWords();
+
+    /// <summary>The server has written its shutdown checkpoint and has finished sending it, but its archiver keeps it alive.</summary>
+    Routine<bool> WaitsOnlyForArchiver();
+
+    /// <summary>Ends that wait. The data stays cleanly shut down.</summary>
+    Routine<bool> AbandonArchiving();
 }
 
 /// <param name="Stamp">Changes when a server has run or the data was replaced. Null: there is no data.</param>
 /// <param name="FullFolder">Null: the data and the log have room.</param>
-public sealed record DataFiles(string Folder, long? Stamp, string? FullFolder);
+public sealed record DataFiles(string Folder, long? Stamp, string? FullFolder)
+{
+    /// <value>From a note among the data, which survives restarts, and goes when the data is replaced.</value>
+    public Divergence Divergence { get; init; }
+}
+
+public enum ServerCondition
+{
+    /// <summary>Nothing listens, or the server cannot read its data.</summary>
+    Failed,
+
+    /// <summary>The server is slow, recovering or hung. Only time tells which.</summary>
+    Silent,
+    Standby,
+    Primary,
+
+    /// <summary>The server turns new clients away, and so does not tell its role.</summary>
+    Refusing,
+}
+
+/// <param name="Complaint">The server's own words about a refused connection or its settings; empty if it has none.</param>
+public sealed record ServerAnswer(ServerCondition Condition, string Complaint = "");
 
 /// <param name="Reading">What a copy that does not run has at least. That cannot show that it is too far behind.</param>
 public sealed record ControlFile(CopyReading? Reading, bool WasShutDown, bool CrashedAsPrimary);

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Routines;
@@ -6,19 +7,30 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Promotion;
 
-/// <summary>The role that a copy's actions and monitors have shown. Every change of it is made here.</summary>
+/// <summary>
+/// The state of this node's copy. It changes only here: by an action (<see cref="Act"/>), by a monitor (<see cref="Take"/>), by a kill,
+/// or by one of the events whose names begin with "On".
+/// </summary>
 internal sealed class LocalCopy
 {
+    private readonly ServerMonitor _monitor;
     private CopyRecord? _record;
     private ulong _since;
+    private bool _isLeavingRole;
 
     public LocalCopy(ICopyHost host, AttributeSession session)
     {
-        (Host, Session, Calls, _record) = (host, session, new(host, session), host.LoadRecord());
-        (_since, IsHeld, IsInDoubt) = (_record?.Since ?? 0, _record?.Role == CopyRole.Primary, _record is null);
+        Host = host;
+        Session = session;
+        Calls = new(host, session);
+        _monitor = new(host, Calls, session);
+        _record = host.LoadRecord();
+        _since = _record?.Since ?? 0;
+        IsHeld = _record?.Role == CopyRole.Primary;
+        IsInDoubt = _record is null;
         var state = new CopyState(_record?.Role ?? CopyRole.Stopped);
         Turns = IsCoordinated ? new QuorumTurns(host, Calls, session, state) : new CopyTurns(host, Calls, session, state);
-        Watch = new(host, Turns, session);
+        Watch = new(host, Turns, session, () => _isLeavingRole);
     }
 
     public ICopyHost Host { get; }
@@ -48,22 +60,22 @@ internal sealed class LocalCopy
     public bool IsPrimary => State.Role == CopyRole.Primary;
 
     /// <value>A primary resource has promoted it or found it promoted.</value>
-    public bool IsHeld { get; set; }
+    public bool IsHeld { get; private set; }
 
     /// <value>It may be primary, whatever its state says.</value>
-    public bool IsInDoubt { get; set; }
+    public bool IsInDoubt { get; private set; }
 
     /// <value>A promotion was killed and may still take effect, until the copy is seen stopped.</value>
     public bool HasKilledPromotion { get; private set; }
 
     /// <value>While a failed primary restarts: its score before. A score that comes back would clear the group's failures.</value>
-    public int? KeptScore { get; set; }
+    public int? KeptScore { get; private set; }
 
     /// <value>When a monitor last showed that a demotion has worked.</value>
-    public Instant DemotedAt { get; set; } = Instant.Past;
+    public Instant DemotedAt { get; private set; } = Instant.Past;
 
     /// <value>After a failed recovery in place: until when its next start lets another copy's promotion go first.</value>
-    public Instant YieldsUntil { get; set; } = Instant.Past;
+    public Instant YieldsUntil { get; private set; } = Instant.Past;
 
     public Instant MonitoredAt { get; private set; } = Instant.Past;
 
@@ -75,10 +87,53 @@ internal sealed class LocalCopy
 
     public int? Score => CopyAttributes.ScoreIn(Session.Table, Clone.Name, Session.Node);
 
+    /// <value>Why a promotion of this running standby would fail, and so only end a server that works.</value>
+    public Sentence? PromotionObstacle
+    {
+        get
+        {
+            if (Host.Database is null || !IsHealthy || IsPrimary)
+                return null;
+            // The OCF agent begins a promotion with the checks of its monitor.
+            return Word.IsImpaired ? Word.Detail : Watch.Reading?.WriteObstacle;
+        }
+    }
+
+    /// <summary>The group with the primary role has started or monitored the copy, and so answers for a primary.</summary>
+    public void OnRoleClaimed() => IsHeld = IsPrimary;
+
+    public void OnRoleReleased() => IsHeld = false;
+
+    /// <summary>From now on, only a monitor or a kill proves that the copy is not primary.</summary>
+    public void OnRoleDoubted() => IsInDoubt = true;
+
+    public void OnLeavingRole()
+    {
+        KeptScore = State.Failed ? Score : null;
+        DemotedAt = Instant.Past;
+        _isLeavingRole = true;
+    }
+
+    public void OnRoleLeft()
+    {
+        KeptScore = null;
+        _isLeavingRole = false;
+    }
+
+    public void OnDemotionProven() => DemotedAt = Now;
+
+    public void OnStarting() => DemotedAt = Instant.Past;
+
+    public void OnRecoveryFailed() => YieldsUntil = Now + CopyTracker.RecoveryDeadline;
+
+    /// <summary>A clean shutdown needs room, so the server counts as failed and is killed.</summary>
+    public void OnDiskFull() => Turns.Change(State with { Failed = true });
+
     /// <param name="objection">Asked when the turn has come; it can still prevent the action.</param>
     /// <param name="deadline">Unlike the timeout, it also counts the wait for the turn.</param>
+    /// <param name="undo">Runs after a failure, while the copy still has its turn.</param>
     public async Routine<ActionResult> Act(CopyAction action, TimeSpan timeout, CancellationToken cancellation,
-        Func<Routine<Sentence?>>? objection = null, Instant? deadline = null)
+        Func<Routine<Sentence?>>? objection = null, Instant? deadline = null, Func<Routine>? undo = null)
     {
         if (await Turns.Begin(action, cancellation) is not { } step)
             return ActionResult.Failed(NoQuorum());
@@ -91,11 +146,16 @@ internal sealed class LocalCopy
         Host.SaveRecord(_record = null);
         Watch.Pause();
         if (action == CopyAction.Start)
-            (_since, Turns.FailedNotice) = (MemberSince(), null);
-        var (verb, couldNotRun) = (AgentCall.VerbOf(action), Word.CannotRun);
-        var end = await Calls.Run(new(verb, Shorten(timeout, deadline), step), cancellation);
-        if (action == CopyAction.Promote && end.Ok && !await Watch.RecordPromotion())
-            end = AgentResult.Unfinished($"the new primary could not be recorded");
+        {
+            _since = MemberSince();
+            Turns.FailedNotice = null;
+        }
+
+        var verb = AgentCall.VerbOf(action);
+        var couldNotRun = Word.CannotRun;
+        var end = await RunAction(action, new(verb, Shorten(timeout, deadline), step), cancellation);
+        if (!end.Ok && undo is not null)
+            await undo();
         HasKilledPromotion |= action == CopyAction.Promote && end.ExitCode is not (>= 0 and < 128);
         // A start or promotion that fails may have got half way.
         var role = action switch
@@ -126,12 +186,15 @@ internal sealed class LocalCopy
     {
         if (Host.Database is not { } database || !await database.Kill())
             return false;
-        (IsInDoubt, IsHeld, HasKilledPromotion, Word) = (false, false, false, ResourceWord.Stopped($"not running"));
+        IsInDoubt = false;
+        IsHeld = false;
+        HasKilledPromotion = false;
+        Word = ResourceWord.Stopped($"not running");
         MarkStopped();
         return true;
     }
 
-    /// <summary>Probes it, unless its role is known. Null: it was.</summary>
+    /// <summary>Probes a copy whose role is not known, and returns the probe's result if there was one.</summary>
     public async Routine<ResourceWord?> Refresh(CancellationToken cancellation) =>
         IsInDoubt || !IsCoordinated ? await Verify(cancellation) : null;
 
@@ -159,7 +222,7 @@ internal sealed class LocalCopy
             return Word;
         var since = MemberSince();
         var call = new AgentCall("monitor", longest) { Interval = since == _since ? interval : TimeSpan.Zero, Role = State.Role };
-        var end = await RunMonitor(call, cancellation);
+        var end = await _monitor.Run(call, State, cancellation);
         if (cancellation.IsCancellationRequested || !Session.IsOnline)
             return Word;
         _since = since;
@@ -173,7 +236,7 @@ internal sealed class LocalCopy
     {
         var before = IsCoordinated ? State.Role : CopyRole.Stopped;
         IsInDoubt |= !IsCoordinated;
-        Take(await RunMonitor(new("monitor", longest) { Interval = interval }, cancellation), before);
+        Take(await _monitor.Run(new("monitor", longest) { Interval = interval }, State, cancellation), before);
         _since = before == CopyRole.Stopped ? 0 : _since;
         return Word;
     }
@@ -187,23 +250,32 @@ internal sealed class LocalCopy
         Record();
     }
 
-    /// <summary>After a crash, pgsqlms reports a failed server for ever, although none runs.</summary>
-    private async Routine<AgentResult> RunMonitor(AgentCall call, CancellationToken cancellation) =>
-        Host.Database is IDiskDatabase disk && await disk.HasEnded() ? new(ExitCode: 7, ResourceWord.Stopped($"not running"))
-        : await Calls.Run(call, cancellation);
+    private async Routine<AgentResult> RunAction(CopyAction action, AgentCall call, CancellationToken cancellation)
+    {
+        var run = Calls.Run(call, cancellation);
+        if (action is CopyAction.Demote or CopyAction.Stop && Host.Database is IDiskDatabase stopping)
+            _ = ArchiverDeadline.Enforce(run, stopping, Session.Clock);
+        var end = await run;
+        if (action == CopyAction.Promote && end.Ok && !await Watch.RecordPromotion())
+            return AgentResult.Unfinished($"the new primary could not be recorded");
+        if (!end.Ok && Host.Database is IDiskDatabase failed && await failed.LastWords() is { Length: > 0 } words)
+            return end with { Word = end.Word with { Detail = Sentence.Verbatim(words) } };
+        return end;
+    }
 
     private ulong MemberSince() => Session.Table.Member(Session.Node)?.Since ?? 0;
 
     /// <param name="before">A copy that has failed keeps this role until its stop.</param>
     private void Take(AgentResult monitor, CopyRole before)
     {
-        (Word, MonitoredAt) = (monitor.Word, Now);
+        Word = monitor.Word;
+        MonitoredAt = Now;
         var (role, failed) = monitor.ExitCode switch
         {
-            0 or 190 => (CopyRole.Secondary, false),
-            8 or 191 => (CopyRole.Primary, before == CopyRole.Secondary && !IsHeld),
-            9 => (CopyRole.Primary, true),
-            _ when before == CopyRole.Stopped && (monitor.ExitCode == 7 || Word.CannotRun) => (CopyRole.Stopped, false),
+            OcfExit.Running or OcfExit.Degraded => (CopyRole.Secondary, false),
+            OcfExit.Promoted or OcfExit.DegradedPromoted => (CopyRole.Primary, before == CopyRole.Secondary && !IsHeld),
+            OcfExit.FailedPromoted => (CopyRole.Primary, true),
+            _ when before == CopyRole.Stopped && (monitor.ExitCode == OcfExit.NotRunning || Word.CannotRun) => (CopyRole.Stopped, false),
             _ => (before == CopyRole.Stopped ? CopyRole.Secondary : before, true),
         };
         IsInDoubt &= Word.Condition == ResourceCondition.Unknown;

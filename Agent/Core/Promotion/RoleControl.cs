@@ -13,15 +13,16 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
     {
         if (copy is { IsCoordinated: true, IsHealthy: true, IsPrimary: true })
         {
-            copy.IsHeld = true;
+            copy.OnRoleClaimed();
             return ActionResult.Done;
         }
 
         var election = new CopyElection(copy);
         var promotion = await election.Check() is { } reason ? ActionResult.Failed(reason)
-            : await copy.Act(CopyAction.Promote, longest, CancellationToken.None, copy.IsCoordinated ? election.Elect : null);
+            : await copy.Act(CopyAction.Promote, longest, CancellationToken.None, copy.IsCoordinated ? election.Elect : null,
+                undo: election.Withdraw);
         copy.Host.Changed();
-        copy.IsHeld = copy.IsPrimary;
+        copy.OnRoleClaimed();
         // The galera agent reports success without promoting if the other primaries have just gone.
         if (promotion.Ok && role.OnEveryMember)
             await copy.Verify(CancellationToken.None, Math.Max(1, role.MonitorIntervalMs));
@@ -34,10 +35,10 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         if ((await Ask(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero,
             cancellation)).Condition == ResourceCondition.Stopped)
             return ActionResult.Done;
-        (copy.KeptScore, copy.Watch.IsRestarting) = (copy.State.Failed ? copy.Score : null, true);
+        copy.OnLeavingRole();
         var result = await (copy.IsCoordinated ? DemoteInTurn(cancellation) : Demote(longest, cancellation))
             ?? await Recover(cancellation);
-        (copy.KeptScore, copy.Watch.IsRestarting) = (null, false);
+        copy.OnRoleLeft();
         return result;
     }
 
@@ -49,12 +50,16 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
             return word;
         if (copy.HasKilledPromotion)
             return ResourceWord.Unknown($"the failed promotion of {role.Of} may still take effect");
-        copy.IsHeld = copy.IsPrimary;
+        copy.OnRoleClaimed();
         if (copy.IsHeld && interval > TimeSpan.Zero && await FullFolder() is { } full)
         {
-            copy.Turns.Change(copy.State with { Failed = true });
+            copy.OnDiskFull();
             return ResourceWord.Unknown($"the disk of {full} is full") with { Unreachable = true };
         }
+
+        // The server itself works, so it is demoted and keeps its data.
+        if (copy.IsHeld && interval > TimeSpan.Zero && copy.Watch.Reading?.WriteObstacle is { } obstacle && StandbysCouldCommit())
+            return ResourceWord.Unknown(obstacle) with { Unreachable = true };
 
         return !copy.IsHeld ? ResourceWord.Stopped(copy.IsHealthy ? $"{role.Of} is secondary" : word.Detail)
             : copy.IsHealthy ? word
@@ -77,13 +82,15 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
     private async Routine<ActionResult?> DemoteInTurn(CancellationToken cancellation)
     {
         var (hadFailed, timeout) = (copy.State.Failed || copy.HasKilledPromotion, TimeSpan.FromMilliseconds(role.StopTimeoutMs));
-        copy.IsInDoubt = true;
+        copy.OnRoleDoubted();
         var isKilled = hadFailed && await copy.TryKill();
         if (copy.IsPrimary && (await copy.Act(CopyAction.Demote, timeout, cancellation)).Ok && !hadFailed)
             await copy.Verify(cancellation, Math.Max(1, copy.Clone.MonitorIntervalMs));
-        var isDemoted = !isKilled && copy is { IsInDoubt: false, IsPrimary: false };
-        (copy.IsHeld, copy.DemotedAt) = (false, isDemoted ? copy.Now : Instant.Past);
-        return isDemoted ? ActionResult.Done : null;
+        copy.OnRoleReleased();
+        if (isKilled || copy.IsInDoubt || copy.IsPrimary)
+            return null;
+        copy.OnDemotionProven();
+        return ActionResult.Done;
     }
 
     /// <summary>
@@ -93,7 +100,7 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
     private async Routine<ActionResult> Recover(CancellationToken cancellation)
     {
         var wasInterrupted = copy.HasKilledPromotion;
-        copy.IsInDoubt = true;
+        copy.OnRoleDoubted();
         var stop = await copy.TryKill() ? ActionResult.Done
             : await copy.Act(CopyAction.Stop, TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs), cancellation);
         if (await copy.Probe(cancellation) is { Condition: not ResourceCondition.Stopped } word)
@@ -105,13 +112,19 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         if (copy.IsCoordinated ? copy.Session.IsOnline : wasInterrupted)
             await new CloneControl(copy).Start(timeout, deadline);
         if (!copy.IsHealthy && deadline is not null)
-            copy.YieldsUntil = copy.Now + CopyTracker.RecoveryDeadline;
+            copy.OnRecoveryFailed();
         return ActionResult.Done;
     }
 
     /// <summary>Such a server passes its monitor while writes fail. It still serves reads, unless the standbys can do better.</summary>
-    private async Routine<string?> FullFolder() => copy.Host.Database is IDiskDatabase disk && (!copy.IsHealthy
-        || (copy.Watch.Reading is { } own && own.Followers.Count(follower => follower.Applied is not null) > own.NeededStandbys))
-        ? (await disk.LookAtFiles()).FullFolder
-        : null;
+    private async Routine<string?> FullFolder()
+    {
+        if (copy.Host.Database is not IDiskDatabase disk || (copy.IsHealthy && !StandbysCouldCommit()))
+            return null;
+        return (await disk.LookAtFiles()).FullFolder;
+    }
+
+    /// <summary>One standby could take over, and enough others would be left to confirm its commits.</summary>
+    private bool StandbysCouldCommit() => copy.Watch.Reading is { } own && copy.Watch.Copies.ReplicatingCopies > 0
+        && own.Followers.Count(follower => follower.Applied is not null) > own.NeededStandbys;
 }

@@ -48,8 +48,12 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
         if (!await UntilAsync(() => Ask(hold) == "stopped" && server.Processes.AreGone, clone))
             throw new AgentException($"Nothing was changed: {name} does not stop on {node}. Is it unmanaged, or in maintenance?");
         var stamp = server.Files.Stamp;
-        await Console.Out.WriteLineAsync("Copying the primary's data.");
-        rebuild.Copy();
+        if (!rebuild.MayRewindTo(primary) || !await TryRewindAsync(rebuild, clone))
+        {
+            await Console.Out.WriteLineAsync("Copying the primary's data.");
+            rebuild.Copy();
+        }
+
         if (Ask(hold) != "stopped" || !server.Processes.AreGone || server.Files.Stamp != stamp)
             throw new AgentException($"Nothing was changed: {name} was started on {node} meanwhile. Run rebuild again.");
         if (rebuild.Swap(time.GetLocalNow()) is { } aside)
@@ -61,6 +65,21 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
             await Console.Out.WriteLineAsync($"{name} on {node} is replicating.");
         else
             throw new AgentException($"The new copy is in place, but {name} on {node} is not replicating yet. See status.");
+    }
+
+    private async Task<bool> TryRewindAsync(PostgresRebuild rebuild, OcfResource clone)
+    {
+        await Console.Out.WriteLineAsync("Fetching the differences with pg_rewind.");
+        try
+        {
+            rebuild.Rewind(TimeSpan.FromMilliseconds(clone.StartTimeoutMs));
+            return true;
+        }
+        catch (AgentException e) when (!cancellation.IsCancellationRequested)
+        {
+            await Console.Out.WriteLineAsync(e.Message.Split('\n')[0]);
+            return false;
+        }
     }
 
     private (Group Group, OcfResource Clone) Find(ClusterTopology topology)

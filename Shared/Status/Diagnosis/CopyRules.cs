@@ -52,6 +52,16 @@ internal static class CopyRules
             ? WarningDescriptors.RemedyOf(found, view.Status.Topology)
             : null;
 
+    /// <summary>The warning whose remedy applies to this one. A rebuild needs a primary, so the choice of one comes first.</summary>
+    public static string FirstToMend(ClusterView view, string warning)
+    {
+        if (NodeWarning.CodeOf(warning) != NodeWarning.CopyNeedsRebuild)
+            return warning;
+        var clone = WarningDescriptors.Of(warning).ItemOf(warning) ?? "";
+        return view.Reports.SelectMany(report => report.Warnings)
+            .FirstOrDefault(other => WarningDescriptors.Names([other], NodeWarning.NoCurrentCopy, clone), warning);
+    }
+
     private static bool IsToStart(ClusterView view, NodeReport report, string clone) =>
         view.Groups.FirstOrDefault(group => group.Declared.Resources.Any(r => r.Name == clone)) is { IsWanted: true, Plan: { } plan }
         && plan.Candidates.Any(c => c.Node == report.Node && c.Verdict == "chosen")

@@ -17,7 +17,7 @@ internal static class WarningRules
         let warning = alike.Take(MostDetails)
             .Aggregate((all, next) => Sentence.Text($"{KeyedText.OrLegacy(all)}; {NodeWarning.DetailOf(next)}"))
         select new Finding(descriptor.Code, Severity(descriptor, report), SubjectKind.Node, report.Node,
-            Message(report.Node, warning), WarningDescriptors.RemedyOf(warning, view.Status.Topology))
+            Message(report.Node, warning), WarningDescriptors.RemedyOf(CopyRules.FirstToMend(view, warning), view.Status.Topology))
         {
             Item = alike.Key.Item,
             Data = [("warning", warning)],

@@ -154,7 +154,7 @@ public sealed class LedgerTests
                 < 82 => () => log.Start(copy),
                 < 85 => () => copy.IsCutOff = random.Next(3) == 0,
                 < 88 => () => log.Rebuild(copy),
-                _ => () => log.TryPromote(copy, random.Next(16)),
+                _ => () => log.TryPromote(copy, random.Next(16), fails: random.Next(6) == 0),
             };
             action();
         }

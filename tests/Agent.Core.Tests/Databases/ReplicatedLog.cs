@@ -97,7 +97,8 @@ internal sealed class ReplicatedLog
     }
 
     /// <param name="steps">The node loses power after so many.</param>
-    public void TryPromote(Copy copy, int steps = int.MaxValue)
+    /// <param name="fails">The server ends before it begins a history, and its agent withdraws the promotion.</param>
+    public void TryPromote(Copy copy, int steps = int.MaxValue, bool fails = false)
     {
         if (Primary is not null || copy.Role != CopyRole.Secondary)
             return;
@@ -105,9 +106,10 @@ internal sealed class ReplicatedLog
         Copies.ForEach(one => Look(one, View));
         if (CopyRatings.Of(View, copy.Node, copy.Tracker.Facts.Phase, score: -1000, _rounds, isLate: true) is { Veto: null, Score: >= 0 })
         {
-            List<Action> promotion = [.. View.Promote(copy.Node, Read(copy)).Select(value => (Action)(() => Store(value))), Fork, Record];
+            List<Action> promotion = [.. Storing(View.Promote(copy.Node, Read(copy)))];
+            promotion.AddRange(fails ? Storing(View.Withdraw(copy.Node, Read(copy))) : [Fork, Record]);
             promotion.Take(steps).ToList().ForEach(step => step());
-            if (steps < promotion.Count)
+            if (fails || steps < promotion.Count)
                 Stop(copy);
         }
 
@@ -173,6 +175,8 @@ internal sealed class ReplicatedLog
     }
 
     private void Publish(Copy copy) => Store(new CopyState(copy.Role) { Facts = copy.Tracker.Facts.ToText() }.ToValue(Clone, copy.Node));
+
+    private IEnumerable<Action> Storing(IEnumerable<AttributeValue> values) => values.Select(value => (Action)(() => Store(value)));
 
     private void Store(AttributeValue value) => _table = _table.With(Tamper(value));
 

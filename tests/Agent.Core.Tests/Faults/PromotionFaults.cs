@@ -6,8 +6,7 @@ internal static class PromotionFaults
     public static readonly IReadOnlyList<PlantedFault> All =
     [
         new("A database is promoted without the copies that may have later rows", "Databases/CopyComparison.cs",
-            "return best is not [] && isEnough",
-                "if (FAULT) return new(ComparisonResult.Current, answered);\nreturn best is not [] && isEnough"),
+            "var latest = Latest(", "if (FAULT) return new(ComparisonResult.Current, answered);\nvar latest = Latest("),
         new("A killed promotion counts as refused", "Promotion/LocalCopy.cs", "HasKilledPromotion |= ",
             "HasKilledPromotion |= !FAULT && "),
         new("A recovery in place has no deadline", "Promotion/RoleControl.cs", "Instant? deadline = ", "Instant? deadline = !FAULT && "),

@@ -24,9 +24,10 @@ public sealed class ScenarioTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void It_happens_as_told(string file)
+    public void It_happens_as_told(string file) => Check(Path.Combine(Folder, file));
+
+    internal static void Check(string path)
     {
-        var path = Path.Combine(Folder, file);
         var scenario = new Scenario(File.ReadAllText(path));
         var log = scenario.Play();
         if (Rewrite)

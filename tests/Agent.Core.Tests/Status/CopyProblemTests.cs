@@ -69,6 +69,14 @@ public sealed class CopyProblemTests
         Assert.StartsWith("Fix", RemedyOf(view, ProblemCode.ConditionFailed), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Without_a_primary_to_copy_from_the_remedy_is_to_choose_one()
+    {
+        var view = View((null, "no-current-copy db: none runs"), (null, "copy-needs-rebuild db: no data"), (null, null));
+
+        Assert.Contains("accept-copy db", RemedyOf(view, NodeWarning.CopyNeedsRebuild), StringComparison.Ordinal);
+    }
+
     private static string RemedyOf(ClusterView view, string code) => view.Problems.Single(problem => problem.Code == code).Remedy.Message;
 
     private static ConditionReport Unfit(string group, string name) =>

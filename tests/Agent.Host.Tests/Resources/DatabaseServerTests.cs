@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Shared.Topology;
@@ -83,4 +84,20 @@ public sealed class DatabaseServerTests
         Assert.Empty(RedisServer.Parse(RedisInfo.Replace("lag=1", "lag=30", StringComparison.Ordinal))!.Followers);
         Assert.All(Enumerable.Range(0, RedisInfo.Length - 1), length => Assert.Null(RedisServer.Parse(RedisInfo[..length])));
     }
+
+    [Fact]
+    public void Redis_tells_why_it_refuses_writes()
+    {
+        const string Refusal = "MISCONF Errors writing to the AOF file: No space left on device";
+        Assert.Equal(Refusal, RedisServer.Parse(Refusal + "\n\n" + RedisInfo)!.WriteObstacle?.ToString());
+        Assert.Null(RedisServer.Parse("PONG\n" + RedisInfo)!.WriteObstacle);
+    }
+
+    [Theory]
+    [InlineData(RedisInfo, ServerCondition.Primary)]
+    [InlineData("AUTH failed: ERR max number of clients reached", ServerCondition.Refusing)]
+    [InlineData("BUSY Redis is busy running a script.", ServerCondition.Silent)]
+    [InlineData("Could not connect to Redis at /run/redis/redis.sock: Connection refused", ServerCondition.Failed)]
+    public void Redis_has_failed_at_once_only_if_nothing_listens(string said, ServerCondition expected) =>
+        Assert.Equal(expected, RedisServer.AnswerOf(new(ExitCode: 0, said, "")).Condition);
 }

@@ -54,12 +54,28 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public IEnumerable<AttributeValue> Endorse(string node) => [new(CopyAttributes.ScoreKey(Clone.Name, node), "1001")];
 
-    public Routine<CopyReading?> Read() => Answer(() => server.Runs ? server.Read() : null);
+    public Routine<CopyReading?> Read() => Answer(() => server is { Runs: true, HasNoFreeConnection: false } ? server.Read() : null);
 
-    public Routine<DataFiles> LookAtFiles() => Answer(() => new DataFiles("/data", server.Stamp, server.IsFull ? "/data" : null));
+    public Routine<ServerAnswer> Ask(TimeSpan longest) => Answer(() => new ServerAnswer(Status switch
+    {
+        0 => ServerCondition.Standby,
+        8 => ServerCondition.Primary,
+        _ => ServerCondition.Failed,
+    }));
 
-    public Routine<ControlFile> ReadControlFile() =>
-        Answer(() => new ControlFile(server.WasShutDown ? server.Read() : null, server.WasShutDown, Status == 9));
+    public Routine<DataFiles> LookAtFiles() =>
+        Answer(() => new DataFiles("/data", server.Stamp, server.IsFull ? "/data" : null) { Divergence = server.Divergence });
+
+    public Routine<bool> NoteDivergence(Divergence divergence) => Change(() => server.Divergence = divergence);
+
+    public async Routine<string> LastWords() => "";
+
+    public async Routine<bool> WaitsOnlyForArchiver() => server.WaitsForArchiver;
+
+    public Routine<bool> AbandonArchiving() => Change(() => server.WaitsForArchiver = false);
+
+    public Routine<ControlFile> ReadControlFile() => Answer(() =>
+        new ControlFile(server.WasShutDown ? server.Read() : server.Read() with { Applied = 0 }, server.WasShutDown, Status == 9));
 
     public async Routine<DataInspection> Inspect(TimeSpan longest)
     {
@@ -73,14 +89,20 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public Routine<bool> HasEnded() => Answer(() => !server.Runs);
 
-    public Routine<bool> Kill() => Answer(() =>
+    public Routine<bool> Kill() => Change(server.Crash);
+
+    private Routine<bool> Change(Action change) => Answer(() =>
     {
-        server.Crash();
+        change();
         return true;
     });
 
     private async Routine<int> Act(AgentCall call, CancellationToken cancellation)
     {
+        if (server.HasMistypedSetting || server is { Runs: true, HasNoFreeConnection: true })
+            return 1;
+        if (call.Verb is "demote" or "stop" && server is { IsPrimary: true, HasHungArchiver: true } && !await AwaitArchiver(call.Longest))
+            return 1;
         switch (call.Verb, Status)
         {
             case ("monitor", var status):
@@ -94,6 +116,9 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
                 if (isFirst)
                     await Rate(session.Node, 1, cancellation);
                 return 0;
+            case ("promote", 0) when server.DiesInPromotion || server.HasLowLimit:
+                server.Crash();
+                return 1;
             case ("promote", 0):
                 server.Promote();
                 return 0;
@@ -103,6 +128,16 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
             default:
                 return (call.Verb, Status) is ("notify", _) or ("start" or "demote", 0) or ("promote", 8) ? 0 : 1;
         }
+    }
+
+    private async Routine<bool> AwaitArchiver(TimeSpan longest)
+    {
+        var deadline = clock.Now + longest;
+        server.ShutDown();
+        server.WaitsForArchiver = true;
+        while (server.WaitsForArchiver && clock.Now < deadline)
+            await clock.Delay(Slice);
+        return !server.WaitsForArchiver;
     }
 
     private int ScoreOf(string node) => node == session.Node ? 1001

@@ -58,11 +58,10 @@ internal sealed class SimulatedDatabase
                 $"{server.Machine.Name} is promoted without {_acknowledged.Except(server.Log).Count()} acknowledged rows");
     }
 
-    public void Repair() =>
-        Servers.ForEach(server => (server.IsCutOff, server.IsFull, server.Slowness, server.HangsIn) = (false, false, default, null));
+    public void Repair() => Servers.ForEach(server => server.Repair());
 
     private IEnumerable<SimulatedServer> InReachOf(SimulatedServer primary) => Servers.Where(one =>
-        one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false } && !primary.IsCutOff
+        one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false } && !primary.IsCutOff && one.Identifier == primary.Identifier
         && _cluster.Network.Open(one.Machine.Index, primary.Machine.Index)
         && _cluster.Network.Open(primary.Machine.Index, one.Machine.Index));
 

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation.Databases;
 
@@ -18,6 +19,25 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     public bool WasShutDown { get; private set; } = true;
 
     public long Stamp { get; private set; }
+
+    public string Identifier { get; private set; } = "shop";
+
+    public Divergence Divergence { get; set; }
+
+    /// <value>The running server does not care, but no other starts, and every action of the OCF agent fails.</value>
+    public bool HasMistypedSetting { get; set; }
+
+    /// <value>The agent cannot read the server, and every action of the OCF agent fails.</value>
+    public bool HasNoFreeConnection { get; set; }
+
+    /// <value>As a standby it says that a promotion would end it, which is true.</value>
+    public bool HasLowLimit { get; set; }
+
+    public bool DiesInPromotion { get; set; }
+
+    public bool HasHungArchiver { get; set; }
+
+    public bool WaitsForArchiver { get; set; }
 
     public bool IsCutOff { get; set; }
 
@@ -51,6 +71,22 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
         database.Write(this); // the end-of-recovery record
     }
 
+    /// <summary>No client reaches it, and it ends before the cluster notices.</summary>
+    public void PromoteByHand()
+    {
+        Crash();
+        Forks = [.. Forks, Position];
+        WasPrimary = true;
+        database.Write(this);
+    }
+
+    public void CreateNewDatabase()
+    {
+        Identifier = machine.Name;
+        WasPrimary = true;
+        Stamp++;
+    }
+
     public void ShutDown()
     {
         if (IsPrimary)
@@ -75,18 +111,36 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     /// <summary>Each row is written once, after the ones before it.</summary>
     public bool Has(List<int> rows) => rows.Count <= Log.Count && Log[rows.Count - 1] == rows[^1];
 
-    public void Rebuild(SimulatedServer primary) =>
+    public void Rebuild(SimulatedServer primary)
+    {
+        Identifier = primary.Identifier;
+        Divergence = Divergence.None;
         (Log, Forks, WasPrimary, WasShutDown, Stamp) = ([.. primary.Log], primary.Forks, false, false, Stamp + 1);
+    }
+
+    public void Repair()
+    {
+        IsCutOff = false;
+        IsFull = false;
+        Slowness = default;
+        HangsIn = null;
+        HasMistypedSetting = false;
+        HasNoFreeConnection = false;
+        HasLowLimit = false;
+        DiesInPromotion = false;
+        HasHungArchiver = false;
+    }
 
     public void TakeSnapshot() => _snapshot = ([.. Log], Forks, WasPrimary, WasShutDown);
 
     public void RestoreSnapshot() => ((Log, Forks, WasPrimary, WasShutDown), _snapshot, Stamp) = (_snapshot!.Value, null, Stamp + 1);
 
-    public CopyReading Read() => new("shop", Position)
+    public CopyReading Read() => new(Identifier, Position)
     {
         Forks = Forks,
         IsPrimary = IsPrimary,
         IsStreaming = database.Standbys.Contains(this),
+        WriteObstacle = HasLowLimit && !IsPrimary ? Sentence.Verbatim("max_connections is too low") : null,
         IsSynchronous = true,
         NeededStandbys = 1,
         ReadyStandbys = IsPrimary ? database.Standbys.Count() : 0,

@@ -62,7 +62,7 @@ internal sealed class DatabaseDraw
         _tale.End();
     }
 
-    private (string Fault, string? End) DrawFault() => _random.Below(18) switch
+    private (string Fault, string? End) DrawFault() => _random.Below(_isCoordinated ? 23 : 18) switch
     {
         < 3 => ("power off NODE", "power on NODE"),
         3 => ($"power off {All}", "power on NODE"),
@@ -78,6 +78,11 @@ internal sealed class DatabaseDraw
         13 => ("restart the agent on NODE within 200 ms", null),
         14 => ("standby NODE", "online NODE"),
         15 => ("move database to NODE", "forget the move of database"),
+        18 => ("a setting is mistyped on NODE", "the faults of the database end"),
+        19 => ("a limit is too low on NODE", "the faults of the database end"),
+        20 => ("a promotion ends the server on NODE", "the faults of the database end"),
+        21 => ("no connection is free on NODE", "the faults of the database end"),
+        22 => ("the archiver of NODE hangs", "the faults of the database end"),
         _ => ("an operator follows the remedies", null),
     };
 

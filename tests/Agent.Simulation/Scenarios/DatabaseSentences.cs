@@ -18,6 +18,14 @@ internal static class DatabaseSentences
         known.Add("the database of {node} cannot replicate", (s, a) => On(s, a[0]).IsCutOff = true);
         known.Add("the database of {node} needs {time...} to start", (s, a) => On(s, a[0]).Slowness = Words.Time(a[1]));
         known.Add("the next {verb} hangs on {nodes...}", (s, a) => Array.ForEach(Words.List(a[1]), node => On(s, node).HangsIn = a[0]));
+        known.Add("a setting is mistyped on {nodes...}", (s, a) => OnEach(s, a[0], server => server.HasMistypedSetting = true));
+        known.Add("a limit is too low on {nodes...}", (s, a) => OnEach(s, a[0], server => server.HasLowLimit = true));
+        known.Add("a promotion ends the server on {nodes...}", (s, a) => OnEach(s, a[0], server => server.DiesInPromotion = true));
+        known.Add("a new database is created on {nodes...}", (s, a) => OnEach(s, a[0], server => server.CreateNewDatabase()));
+        known.Add("no connection is free on {node}", (s, a) => On(s, a[0]).HasNoFreeConnection = true);
+        known.Add("the archiver of {node} hangs", (s, a) => On(s, a[0]).HasHungArchiver = true);
+        known.Add("somebody promotes the database on {node}", (s, a) => On(s, a[0]).PromoteByHand());
+        known.Add("an operator accepts the database on {node}", (s, a) => _ = On(s, a[0]).Machine.Copy!.Core.Repairs.Accept());
         known.Add("the faults of the database end", (s, _) => s.Cluster.Database!.Repair());
         known.Add("take a snapshot of the database on {node}", (s, a) => On(s, a[0]).TakeSnapshot());
         known.Add("restore the database on {node}", (s, a) => On(s, a[0]).RestoreSnapshot());
@@ -32,6 +40,8 @@ internal static class DatabaseSentences
             var goal = s.Cluster.Database!.Acknowledged + 4;
             Await(s, a[0], () => s.Cluster.Database.Acknowledged >= goal, () => { });
         });
+        known.Add("the database of {node} warns {words...}", (s, a) => Await(s, "30 s",
+            () => On(s, a[0]).Machine.Copy!.Core.Status.Warnings.Any(one => one.Contains(a[1], StringComparison.Ordinal)), () => { }));
         known.Add("the remedies restore every copy within {time...}", (s, a) =>
         {
             var good = 0;
@@ -41,6 +51,9 @@ internal static class DatabaseSentences
     }
 
     private static SimulatedServer On(Stage stage, string node) => stage.Cluster.Database!.Servers[stage.Cluster.IndexOf(node)];
+
+    private static void OnEach(Stage stage, string nodes, Action<SimulatedServer> change) =>
+        Array.ForEach(Words.List(nodes), node => change(On(stage, node)));
 
     private static bool IsWell(Stage stage, Machine machine) => machine.Healthy && stage.Cluster.Database!.Primary is not null
         && machine.Copy!.Core.Status is { Report.Replicating: not false, Warning: null }

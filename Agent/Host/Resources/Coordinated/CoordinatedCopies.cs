@@ -27,7 +27,7 @@ internal sealed class CoordinatedCopies(CopySurroundings around, Func<IEnumerabl
     [
         copy.Host.Refused is { } call ? NodeWarning.Of(NodeWarning.ToolRefused, $"{copy.Host.Clone.Name}: {ProgramEnd.Excerpt(call)}")
             : null,
-        copy.Machine.Status.Warning,
+        .. copy.Machine.Status.Warnings,
     ]).OfType<string>();
 
     private AttributeSession Session => around.Session;

@@ -22,6 +22,8 @@ internal static class OffloadedDatabase
     {
         public Routine<CopyReading?> Read() => thread.Offload(server.Read);
 
+        public Routine<ServerAnswer> Ask(TimeSpan longest) => thread.Offload(() => server.Ask(longest));
+
         public Routine<bool> Kill() => thread.Offload(server.KillIfHung);
 
         public IEnumerable<AttributeValue> Endorse(string node) => [];
@@ -31,10 +33,19 @@ internal static class OffloadedDatabase
     {
         public Routine<CopyReading?> Read() => thread.Offload(server.Read);
 
+        public Routine<ServerAnswer> Ask(TimeSpan longest) => thread.Offload(() => server.Ask(longest));
+
         public IEnumerable<AttributeValue> Endorse(string node) => server.Endorse(node);
 
-        public Routine<DataFiles> LookAtFiles() =>
-            thread.Offload(() => new DataFiles(server.Files.Folder, server.Files.Stamp?.Ticks, server.Files.FullFolder));
+        public Routine<DataFiles> LookAtFiles() => thread.Offload(server.Files.Look);
+
+        public Routine<bool> NoteDivergence(Divergence divergence) => thread.Offload(() => server.NoteDivergence(divergence));
+
+        public Routine<string> LastWords() => thread.Offload(new PostgresLog(server).LastWords);
+
+        public Routine<bool> WaitsOnlyForArchiver() => thread.Offload(server.WaitsOnlyForArchiver);
+
+        public Routine<bool> AbandonArchiving() => thread.Offload(server.AbandonArchiving);
 
         public Routine<ControlFile> ReadControlFile() => thread.Offload(server.ReadControlFile);
 

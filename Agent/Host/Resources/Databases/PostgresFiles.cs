@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
@@ -17,6 +18,16 @@ internal sealed class PostgresFiles(string directory)
 
     public string LogFolder => Path.Combine(Folder, "pg_wal");
 
+    public string DivergenceNote => Path.Combine(Folder, "clusterportal.diverged");
+
+    /// <value>A power loss can leave the note empty, which then counts as the worse kind.</value>
+    public Divergence Divergence => PromotableCopies.Read(DivergenceNote) switch
+    {
+        nameof(Divergence.Overrun) => Divergence.Overrun,
+        _ when File.Exists(DivergenceNote) => Divergence.OtherHistory,
+        _ => Divergence.None,
+    };
+
     public int? Version =>
         int.TryParse(PromotableCopies.Read(Path.Combine(Folder, "PG_VERSION"))?.Split('.')[0], provider: null, out var major)
             ? major
@@ -29,6 +40,8 @@ internal sealed class PostgresFiles(string directory)
     /// <value>Null: the data and the log have room.</value>
     public string? FullFolder =>
         Array.Find([Folder, LogFolder], folder => Try(() => new DriveInfo(folder).AvailableFreeSpace < LeastFreeBytes));
+
+    public DataFiles Look() => new(Folder, Stamp?.Ticks, FullFolder) { Divergence = Divergence };
 
     /// <summary>Of a text such as 0/3000148; 0 for any other.</summary>
     public static ulong Offset(string? lsn) => lsn?.Split('/') is [var high, var low] ? (Hex(high) << 32) + Hex(low) : 0;

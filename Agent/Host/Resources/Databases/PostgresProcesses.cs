@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Linux.Processes;
@@ -26,6 +27,37 @@ internal sealed class PostgresProcesses(PostgresFiles files, string settings)
         }
 
         return AreGone;
+    }
+
+    /// <summary>
+    /// The processes of a server that is stopping and still archives, once its WAL senders have ended. A sender ends when its standby has
+    /// confirmed the whole log, or has timed out.
+    /// </summary>
+    public List<int> LeftForArchiving()
+    {
+        var lockFile = PromotableCopies.Read(Path.Combine(files.Folder, "postmaster.pid")) ?? "";
+        if (!lockFile.TrimEnd().EndsWith("\nstopping", StringComparison.Ordinal))
+            return [];
+        var left = Find() ?? [];
+        var archives = left.Exists(process => HasTitle(process, "archiver"));
+        var sends = left.Exists(process => HasTitle(process, "walsender"));
+        return archives && !sends ? left : [];
+    }
+
+    /// <summary>Unlike <see cref="End"/>, this spares the server that the OCF agent starts next.</summary>
+    public void EndArchiving()
+    {
+        var left = LeftForArchiving();
+        var archivers = left.FindAll(process => HasTitle(process, "archiver"));
+        left.ForEach(process => ProcessSignal.Send(process, Signal.Quit));
+        // The archiver leads a process group with its command, which may ignore SIGQUIT.
+        archivers.ForEach(archiver => ProcessSignal.SendToGroup(archiver, Signal.Kill));
+    }
+
+    private static bool HasTitle(int process, string title)
+    {
+        var line = MountTable.Text(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/cmdline")) ?? "";
+        return line.Replace('\0', ' ').Contains($": {title} ", StringComparison.Ordinal);
     }
 
     private static string? Link(string path) => new FileInfo(path).LinkTarget;

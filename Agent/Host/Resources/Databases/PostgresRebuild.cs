@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
@@ -33,11 +34,46 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
 
     public void Copy()
     {
+        MakeFreshFolder();
+        Connect("pg_basebackup", LongestCopy, "-D", Fresh, "--checkpoint", "fast");
+        MakeStandby();
+    }
+
+    /// <summary>
+    /// pg_rewind tells histories apart by their timelines, so the copy's must be an ancestor of the primary's. It also needs a
+    /// clean shutdown, and a log that names every changed page.
+    /// </summary>
+    public bool MayRewindTo(CopyReading primary) => server.Files.Divergence == Divergence.Overrun && server.LogsEveryPage
+        && server.ReadControlFile() is { WasShutDown: true, Reading: { } own } && own.Database == primary.Database
+        && CopyState.Number(own.Position.History) < CopyState.Number(primary.Position.History);
+
+    /// <summary>Rewinds a local duplicate, because a failed pg_rewind ruins its target. Only the differences cross the network.</summary>
+    public void Rewind(TimeSpan longestReplay)
+    {
+        MakeFreshFolder();
+        Run("cp", server.AsUser("cp", "-a", "--reflink=auto", "-T", _data, Fresh), LongestCopy);
+        var (connection, environment) = Login();
+        var source = connection.Replace("replication=true", "dbname=postgres", StringComparison.Ordinal);
+        var rewind = server.AsUser(server.Program("pg_rewind"), "-D", Fresh, "--source-server", source);
+        Run("pg_rewind", rewind with { Environment = environment }, LongestCopy);
+        // Before 16, it takes a primary without a checkpoint since its promotion to be on the old timeline, and does nothing.
+        if (!File.Exists(Path.Combine(Fresh, "backup_label")))
+            throw new AgentException("pg_rewind has found no fork.");
+        MakeStandby();
+        Checked("The replay of the rewound copy", server.CatchUp(Fresh, connection, environment, longestReplay, cancellation));
+    }
+
+    private void MakeFreshFolder()
+    {
         _hasBegun = true;
         Dispose(); // what an interrupted run has left
         Run("install", new("install", "-d", "-m", "700", "-o", server.User, Fresh), Short);
         Run("chown", new("chown", server.User + ":", Fresh), Short);
-        Connect("pg_basebackup", LongestCopy, "-D", Fresh, "--checkpoint", "fast");
+    }
+
+    private void MakeStandby()
+    {
+        File.Delete(new PostgresFiles(Fresh).DivergenceNote);
         // Settings and certificates in the data directory name this node, and must not become the primary's.
         if (((string[])["*.conf", "conf.d", "*.crt", "*.key"]).SelectMany(name => Entries(_data, name)).ToList() is [_, ..] settings)
             Run("cp", server.AsUser(["cp", "-a", "-t", Fresh, .. settings]), Short);
@@ -57,8 +93,10 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
 
     public void Dispose()
     {
-        if (_hasBegun && Directory.Exists(Fresh))
-            Directory.Delete(Fresh, recursive: true);
+        if (!_hasBegun || !Directory.Exists(Fresh))
+            return;
+        new PostgresProcesses(new(Fresh), Fresh).End();
+        Directory.Delete(Fresh, recursive: true);
     }
 
     /// <summary>
@@ -87,6 +125,19 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
 
     private string Connect(string program, TimeSpan longest, params IEnumerable<string> arguments)
     {
+        var (connection, environment) = Login();
+        var call = server.AsUser([server.Program(program), "-w", "-d", connection, .. arguments]);
+        return Run(program, call with { Environment = environment }, longest);
+    }
+
+    private (string Connection, Dictionary<string, string> Environment) Login()
+    {
+        if (!Directory.Exists(server.Settings))
+        {
+            throw new AgentException($"Nothing was changed: {server.Settings} is missing, and with it this node's settings. Put the "
+                + "directory back, or run initdb and add the settings of the guide. Then run rebuild again.");
+        }
+
         var (connection, password) = ForBackup(Checked("postgres -C primary_conninfo", server.Setting("primary_conninfo")));
         var environment = new Dictionary<string, string>(StringComparer.Ordinal)
         {
@@ -95,8 +146,7 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
         };
         if (password is not null)
             environment["PGPASSWORD"] = password;
-        var call = server.AsUser([server.Program(program), "-w", "-d", connection, .. arguments]);
-        return Run(program, call with { Environment = environment }, longest);
+        return (connection, environment);
     }
 
     private string Run(string name, ProgramCall call, TimeSpan longest) => Checked(name, ProgramRun.Run(call, longest, cancellation));

@@ -1,10 +1,12 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
@@ -17,16 +19,38 @@ internal sealed class RedisServer(OcfResource clone)
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
+    /// <summary>The second follows a new password in a file that the server has not loaded.</summary>
+    private static readonly string[] Refusals = ["ERR max number of clients reached", "NOAUTH Authentication required"];
+
     private string RunFolder => Parameter("rundir", "/var/run/redis");
 
-    public CopyReading? Read() => Parse(Query().Output);
+    public CopyReading? Read() => Parse(Query(Patience).Output);
+
+    /// <inheritdoc cref="IDatabase.Ask"/>
+    public ServerAnswer Ask(TimeSpan longest) => AnswerOf(Query(longest));
+
+    internal static ServerAnswer AnswerOf(ProgramEnd query)
+    {
+        if (Parse(query.Output) is { } reading)
+            return new(reading.IsPrimary ? ServerCondition.Primary : ServerCondition.Standby);
+        var said = query.Output + query.Errors;
+        if (Array.Find(Refusals, words => said.Contains(words, StringComparison.Ordinal)) is { } refusal)
+            return new(ServerCondition.Refusing, refusal);
+        // A full server may also close the connection before its refusal is read, and one that runs a long script says BUSY.
+        var isGone = query.Missing || said.Contains("Could not connect", StringComparison.Ordinal);
+        return new(isGone ? ServerCondition.Failed : ServerCondition.Silent);
+    }
 
     /// <summary>Each action of the OCF agent would wait for it until its timeout. A server that answers gets to save its data.</summary>
     /// <returns>True: it hung, and has ended.</returns>
     public bool KillIfHung()
     {
         var file = Path.Combine(RunFolder, Parameter("pidfile_name", "redis-server.pid"));
-        if (Query() is not { ExitCode: null, Missing: false }
+        var query = Query(Patience);
+        var hangs = query is { ExitCode: null, Missing: false };
+        // Redis refuses to exit while it cannot save, and a failed stop would fence the node.
+        var cannotExit = Parse(query.Output) is { IsPrimary: false, WriteObstacle: not null };
+        if (!(hangs || cannotExit)
             || !int.TryParse(PromotableCopies.Read(file), provider: null, out var process)
             || !Runs(process))
             return false;
@@ -38,7 +62,7 @@ internal sealed class RedisServer(OcfResource clone)
     private bool Runs(int process) => MountTable.Text(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/cmdline")) is { } line
         && Path.GetFileName(line.Split(' ', '\0')[0]) == Path.GetFileName(Parameter("bin", "redis-server"));
 
-    private ProgramEnd Query()
+    private ProgramEnd Query(TimeSpan longest)
     {
         var file = Parameter("config", File.Exists("/etc/redis.conf") ? "/etc/redis.conf" : "/etc/redis/redis.conf");
         var environment = (PromotableCopies.Read(file) ?? "").Split('\n', StringSplitOptions.TrimEntries)
@@ -48,9 +72,9 @@ internal sealed class RedisServer(OcfResource clone)
         var call = new ProgramCall(Parameter("client_bin", "/usr/bin/redis-cli"), "-s", socket)
         {
             Environment = environment,
-            Input = "info replication\ninfo persistence\ninfo keyspace\nconfig get min-slaves-to-write\n",
+            Input = "ping\ninfo replication\ninfo persistence\ninfo keyspace\nconfig get min-slaves-to-write\n",
         };
-        return ProgramRun.Run(call, Patience);
+        return ProgramRun.Run(call, longest);
     }
 
     internal static CopyReading? Parse(string output)
@@ -62,12 +86,15 @@ internal sealed class RedisServer(OcfResource clone)
         var (isPrimary, fork) = (info("role") == "master", Number(info("second_repl_offset")));
         var replicas = Enumerable.Range(0, lines.Length).Select(i => info(string.Create(CultureInfo.InvariantCulture, $"slave{i}")))
             .OfType<string>().Select(replica => Fields(replica.Split(','), '='));
+        // Redis answers a ping with this error for as long as it refuses writes because it cannot save them.
+        var refusal = Array.Find(lines, line => line.StartsWith("MISCONF", StringComparison.Ordinal));
         return new("redis", new(history[..8], Number(info("master_repl_offset"))))
         {
             Forks = fork > 0 && info("master_replid2") is { Length: >= 8 } parent ? [new(parent[..8], fork - 1)] : [],
             IsPrimary = isPrimary,
             IsRecovering = info("loading") != "0",
             IsStreaming = info("master_link_status") == "up",
+            WriteObstacle = refusal is null ? null : Sentence.Verbatim(ProgramEnd.Excerpt(refusal)),
             IsInMemory = true,
             IsEmpty = !output.Contains(":keys=", StringComparison.Ordinal),
             IsPersistent = info("aof_enabled") == "1",

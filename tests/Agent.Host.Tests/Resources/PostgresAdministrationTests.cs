@@ -1,0 +1,89 @@
+using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Promotion;
+using ClusterPortal.Agent.Host.Resources.Databases;
+using static ClusterPortal.Agent.Host.Tests.Resources.PostgresSite;
+
+namespace ClusterPortal.Agent.Host.Tests.Resources;
+
+[Trait("Suite", "extended")]
+public sealed class PostgresAdministrationTests
+{
+    [RootFact]
+    public void A_server_works_with_a_mistyped_file_or_a_refused_login_but_not_without_its_data()
+    {
+        using var site = new PostgresSite();
+        var server = site.First;
+        site.StartFirst();
+
+        Set(server, "work_men = 8MB");
+        AssertWorks("work_men");
+        site.Query(server, "alter role nobody nologin");
+        AssertWorks("FATAL");
+
+        Directory.Delete(server.Files.Folder + "/global", recursive: true);
+        Assert.Equal(ServerCondition.Failed, server.Ask(Patience).Condition);
+        server.Processes.End();
+        Assert.Equal(ServerCondition.Failed, server.Ask(Patience).Condition);
+
+        void AssertWorks(string complaint)
+        {
+            var answer = server.Ask(Patience);
+            Assert.Equal(ServerCondition.Primary, answer.Condition);
+            Assert.Contains(complaint, answer.Complaint, StringComparison.Ordinal);
+        }
+    }
+
+    [RootFact]
+    public void A_shutdown_need_not_wait_for_the_archiver_and_a_standby_names_a_limit_that_is_too_low()
+    {
+        using var site = new PostgresSite();
+        site.StartFirst("archive_mode = on", "archive_command = 'true'");
+        site.StartSecond();
+        Set(site.First, "archive_command = 'trap \"\" QUIT; sleep 600'", "max_connections = 200");
+        PgCtl(site.First, "reload");
+        site.Query(site.First, "create table orders (n int)");
+        Assert.False(site.First.AbandonArchiving());
+
+        PgCtl(site.First, "stop", "--no-wait");
+        Until(site.First.AbandonArchiving);
+        Until(() => site.First.Processes.AreGone);
+        var control = site.First.ReadControlFile();
+        Assert.True(control.WasShutDown);
+        Assert.InRange(site.Second.Read()!.Position.Offset, control.Reading!.Position.Offset, ulong.MaxValue);
+
+        Set(site.First, "archive_mode = off");
+        PgCtl(site.First, "start");
+        // Before 14, such a standby ends at once.
+        Until(() => site.Second.Files.Version < 14 ? site.Second.Processes.AreGone
+            : $"{site.Second.Read()?.WriteObstacle}".StartsWith("max_connections is 100 here and 200", StringComparison.Ordinal));
+        site.Second.Processes.End();
+        Assert.Matches("FATAL: .*max_connections = 100", $"{site.Second.Inspect(Patience).Failure}");
+    }
+
+    [RootFact]
+    public void A_former_primary_is_rewound_and_keeps_its_settings_and_its_old_data()
+    {
+        using var site = new PostgresSite();
+        site.StartFirst("wal_log_hints = on");
+        site.Query(site.First, "create table orders as select 1 n");
+        site.StartSecond();
+        PgCtl(site.Second, "promote");
+        site.Query(site.First, "insert into orders values (20)");
+        site.Query(site.Second, "insert into orders values (300); checkpoint");
+        PgCtl(site.First, "stop");
+        using var rebuild = new PostgresRebuild(site.First, CancellationToken.None);
+        site.First.NoteDivergence(Divergence.OtherHistory);
+        Assert.False(rebuild.MayRewindTo(rebuild.ReadPrimary()));
+        site.First.NoteDivergence(Divergence.Overrun);
+        Assert.True(rebuild.MayRewindTo(rebuild.ReadPrimary()));
+
+        rebuild.Rewind(Patience);
+        var old = new PostgresFiles(rebuild.Swap(DateTimeOffset.UnixEpoch)!);
+
+        Assert.Equal((Divergence.Overrun, Divergence.None), (old.Divergence, site.First.Files.Divergence));
+        Assert.Equal("2", site.First.Inspect(Patience).Reading?.Position.History);
+        PgCtl(site.First, "start");
+        Until(() => site.First.Read() is { IsStreaming: true });
+        Assert.Equal("301", site.Query(site.First, "select sum(n) from orders"));
+    }
+}
