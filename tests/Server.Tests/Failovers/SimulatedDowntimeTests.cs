@@ -20,7 +20,7 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
 
     /// <summary>PORTAL_CASES multiplies them. docs/served.md lists what long runs still find.</summary>
     private static readonly int Seeds =
-        10 * int.Parse(Environment.GetEnvironmentVariable("PORTAL_CASES") ?? "1", CultureInfo.InvariantCulture);
+        25 * int.Parse(Environment.GetEnvironmentVariable("PORTAL_CASES") ?? "1", CultureInfo.InvariantCulture);
 
     [Fact]
     public void One_cut_link_is_no_failover()
