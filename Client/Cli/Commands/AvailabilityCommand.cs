@@ -27,25 +27,13 @@ internal static class AvailabilityCommand
             var query = FormattableString.Invariant($"?limit={most}&group={Escaped(group)}&service={Escaped(service)}");
             var cluster = await session.ClusterAsync();
             var answer = await session.Portal.GetAsync($"{cluster}/availability{query}");
-            var incidents = session.Printer.IsTable ? await IncidentsAsync(session, cluster, [Escaped(group), Escaped(service)], most) : [];
+            List<Incident> incidents = [];
+            if (session.Printer.IsTable)
+                incidents = await new IncidentReader(session.Portal, cluster, most).ReadAsync([Escaped(group), Escaped(service)], answer);
             session.Printer.Print(answer, () => Lines(CliJson.Read<ClusterAvailability>(answer), incidents));
 
             string Escaped(Option<string> option) => Uri.EscapeDataString(session.Args.GetValue(option) ?? "");
         });
-    }
-
-    /// <summary>The same list as the dashboard's, in which services that fail together share a row.</summary>
-    private static async Task<List<Incident>> IncidentsAsync(Session session, string cluster, string[] subjects, long most)
-    {
-        var incidents = new List<Incident>();
-        var limit = Math.Clamp(most, 1, IncidentQuery.MostLimit);
-        foreach (var subject in subjects.Where(name => name.Length > 0).Distinct(StringComparer.Ordinal).DefaultIfEmpty(""))
-        {
-            var page = await session.Portal.GetAsync(FormattableString.Invariant($"{cluster}/incidents?limit={limit}&subject={subject}"));
-            incidents.AddRange(CliJson.Read<IncidentPage>(page).Incidents);
-        }
-
-        return [.. incidents.OrderByDescending(one => one.StartedAt)];
     }
 
     private static IEnumerable<string> Lines(ClusterAvailability history, List<Incident> outages)

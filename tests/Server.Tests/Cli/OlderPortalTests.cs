@@ -12,6 +12,30 @@ namespace ClusterPortal.Server.Tests.Cli;
 public sealed class OlderPortalTests
 {
     [Fact]
+    public async Task Availability_lists_the_outages_of_a_portal_without_incidents()
+    {
+        const string history = """
+            { "from": "2026-01-01T00:00:00Z", "to": "2026-01-31T00:00:00Z", "items": [{
+              "subjectKind": "group", "subject": "vip", "total": { "servedMs": 9000, "outageMs": 2500, "unverifiedMs": 0 },
+              "lastDay": [], "outageCount": 1, "outages": [{
+                "startedAt": "2026-01-02T12:00:00Z", "durationMs": 2500, "ongoing": false,
+                "cause": { "code": "not-served", "subject": "vip", "message": "The port is closed.", "data": {} } }] }] }
+            """;
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        await using var portal = builder.Build();
+        portal.MapGet("/api/v1/clusters/web/availability", () => Results.Text(history, "application/json"));
+        portal.MapFallback(() => Results.Problem(statusCode: 404));
+        await portal.StartAsync();
+        using var user = new CliUser();
+        user.Variables["CLUSTERPORTAL_URL"] = portal.Urls.Single();
+        user.Variables["CLUSTERPORTAL_TOKEN"] = "cp_any";
+
+        Assert.Contains("2.5 s, estimated", await user.OkAsync("availability", "web"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_dry_run_or_a_limit_never_reaches_a_route_that_would_ignore_it()
     {
         var done = new ConcurrentQueue<string>();
