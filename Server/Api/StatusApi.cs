@@ -19,10 +19,12 @@ public static class StatusApi
             .WithDescription("Nodes on another revision, IPVS tables that were changed by hand, and the agents' warnings.");
     }
 
-    private static async Task<Results<Ok<ClusterStatus>, ProblemHttpResult>> Status(string cluster, LiveClusters live, Past past, CancellationToken cancellationToken, DateTimeOffset? at = null)
+    private static async Task<Results<Ok<ClusterStatus>, ProblemHttpResult>> Status(
+        string cluster, LiveClusters live, Past past, IVerdictSummary summary, CancellationToken cancellationToken,
+        DateTimeOffset? at = null)
     {
         var status = await AtAsync(cluster, at, live, past, cancellationToken);
-        return status.Error is { } error ? Problems.Of(error) : TypedResults.Ok(VerdictSummary.AddTo(status.Value!));
+        return status.Error is { } error ? Problems.Of(error) : TypedResults.Ok(summary.AddTo(status.Value!));
     }
 
     private static async Task<Results<Ok<IReadOnlyList<DirectorTable>>, ProblemHttpResult>> Tables(string cluster, LiveClusters live, Past past, CancellationToken cancellationToken, DateTimeOffset? at = null)

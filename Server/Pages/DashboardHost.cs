@@ -2,6 +2,7 @@ using ClusterPortal.Client;
 using ClusterPortal.Client.Model;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Api;
 using Microsoft.AspNetCore.Components.Authorization;
 
 namespace ClusterPortal.Server.Pages;
@@ -20,6 +21,7 @@ public static class DashboardHost
         services.AddCascadingValue(
             s => new SignInChoices(s.GetRequiredService<OidcSettings>() is { IsOn: true } oidc ? oidc.DisplayName : null));
         services.AddSingleton<IAlertWording, AlertWording>();
+        services.AddSingleton<IVerdictSummary, VerdictSummary>();
     }
 
     public static void UseLanguages(IApplicationBuilder app) => app.UseRequestLocalization(o => o

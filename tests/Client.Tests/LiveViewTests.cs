@@ -52,6 +52,15 @@ public sealed class LiveViewTests : Circuit
         Assert.StartsWith("Split-brain", Visit().Find(".verdict strong").TextContent, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_outage_that_goes_on_does_not_show_the_downtime_of_a_finished_move()
+    {
+        var split = Samples.Healthy() with { Nodes = [.. All.Select(name => Samples.Node(name, [name], name))] };
+        Portal.Status = split with { Failovers = [Samples.Story() with { StartedAt = Samples.Now.AddSeconds(-1) }] };
+
+        Assert.DoesNotContain("Downtime", Visit().Find(".verdict.bad .last").TextContent, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(312.0, "Downtime: 312 ms, measured.")]
     [InlineData(null, "Downtime: 2.1 s, estimated.")]

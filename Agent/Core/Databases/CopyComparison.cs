@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Core.Promotion;
 
 namespace ClusterPortal.Agent.Core.Databases;
 

@@ -22,12 +22,15 @@ internal sealed class ServiceBoxes(ClusterStatus status, DateTimeOffset now)
         var declared = service.Row.Declared!;
         var hosts = new ServerNodes(status.Topology);
         var lost = LostNodes().ToHashSet(StringComparer.Ordinal);
+        var away = _view.Problems.Where(ProblemWords.IsPlannedAbsence).Select(one => one.Subject).ToHashSet(StringComparer.Ordinal);
         var hasDirector = Directors(declared).Count > 0;
         return [.. service.Row.Servers.Zip(declared.RealServers, Server)];
 
         PathBox Server(ServerRow server, RealServer entry)
         {
             var state = StateOf(server, hasDirector, lost.Contains(hosts.Of(entry) ?? ""));
+            if (away.Contains(hosts.Of(entry) ?? ""))
+                state = new("warn", "Node_out-of-service");
             var address = entry.Port == 0 || entry.Port == declared.Port ? entry.Address : server.Remote;
             return new(server.Remote, Phrase.Name(server.Name ?? address), state, BoxSize.OneLine)
             {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security;
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Core.Promotion;

@@ -2,7 +2,7 @@ using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
-namespace ClusterPortal.Agent.Core.Promotion;
+namespace ClusterPortal.Agent.Core.Databases;
 
 /// <summary>The attributes with which an OCF agent rates or bans a copy.</summary>
 public static class CopyAttributes

@@ -1,17 +1,18 @@
 using System.Globalization;
 using ClusterPortal.Client.Model.Live;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Server.Api;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
-namespace ClusterPortal.Server.Api;
+namespace ClusterPortal.Server.Pages;
 
 /// <summary>Gives callers of the API the sentence that the Status page begins with.</summary>
-internal static class VerdictSummary
+internal sealed class VerdictSummary : IVerdictSummary
 {
     private static readonly TextBook<Strings> Texts = new();
 
-    public static ClusterStatus AddTo(ClusterStatus status)
+    public ClusterStatus AddTo(ClusterStatus status)
     {
         if (status.Verdict is not { } verdict)
             return status;
