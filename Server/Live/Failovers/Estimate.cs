@@ -18,7 +18,7 @@ internal sealed record Estimate(double Ms, string? Bound)
         // A condition notices its fault only at its next check.
         if (scene.Trouble.Cause == OrderCause.Condition || scene.Departure.SurelyServedUntil() is not { } servedUntil)
             return atLeast;
-        var mostMs = (started.Order - servedUntil) / 1_000.0;
+        var mostMs = scene.Ms(started) - scene.Ms(servedUntil);
 
         // A program may answer before its start is confirmed.
         var startingMs = scene.Group.Resources.All(resource => resource.EndsWithLease) ? 0 : started.Number("tookMs") ?? 0;

@@ -8,6 +8,9 @@ namespace ClusterPortal.Server.Live.Failovers;
 /// <param name="Expiries">Of each peer that takes the owner for dead, its word that it heard nothing for a whole lease.</param>
 internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEvent> Expiries)
 {
+    /// <summary>Two events that date the same heartbeat can differ by this much.</summary>
+    private const long RoundingMicroseconds = 1_000;
+
     /// <value>The owner's last heartbeat, as <see cref="NodeEvent.Order"/>.</value>
     public long Since => HeardAt(FirstSign);
 
@@ -44,7 +47,8 @@ internal sealed record Silence(ClusterEvent FirstSign, IReadOnlyList<ClusterEven
             && deaths.Exists(death => death.Node == e.Node && HeardAt(e) >= HeardAt(death) - tolerance));
         var first = signs.First(e => HeardAt(e) >= lastHeartbeat);
         var aliveAt = deaths.Max(death => SentAt(death, aboutOwner, timing));
-        return new(first, [.. expiries]) { AliveAt = Math.Min(aliveAt, HeardAt(first)) };
+        var wasHeldUp = aliveAt < HeardAt(first) - RoundingMicroseconds;
+        return new(first, [.. expiries]) { AliveAt = wasHeldUp ? aliveAt : HeardAt(first) };
     }
 
     /// <summary>The event after which too few voters are left to renew the owner's lease, if there is one.</summary>
