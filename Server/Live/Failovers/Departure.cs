@@ -83,7 +83,7 @@ internal sealed class Departure
     /// </summary>
     public long? SurelyServedUntil()
     {
-        if (HasFailed())
+        if (HasFailed() && !WasUnplugged())
             return null;
         if (Silence is not null)
             return Silence.AliveAt;
@@ -102,7 +102,8 @@ internal sealed class Departure
     /// <summary>Until when an owner that leaves in this way serves in most cases. It only chooses which bound is shown.</summary>
     public long UsuallyServedUntil()
     {
-        if (Silence is not null && !WasReachable && !HasStoppedAtWill)
+        var hasVanished = !WasReachable && !HasStoppedAtWill;
+        if (Silence is not null && (hasVanished || WasUnplugged()))
             return Silence.Since;
         return (Stop ?? _ownWords[^1]).Order;
     }
@@ -119,6 +120,15 @@ internal sealed class Departure
     private bool HasFailed() => Stop?.Kind == EventKind.GroupRestarting || Stop?.Said("reason") == "failed"
         || _ownWords.TakeWhile(e => e.Id != Stop?.Id && !e.Is(EventKind.GroupStarting, "group", _group))
             .Any(e => e.Is(EventKind.GroupFailed, "group", _group));
+
+    /// <summary>The owner's first failure is a lost carrier, right after its last heartbeat. That heartbeat dates the outage.</summary>
+    private bool WasUnplugged()
+    {
+        if (Silence is null || _ownWords.Find(e => e.Is(EventKind.GroupFailed, "group", _group)) is not { } failure)
+            return false;
+        var isCarrier = failure.Said("reason")?.EndsWith("no carrier", StringComparison.Ordinal) == true;
+        return isCarrier && failure.Order > Silence.Since && failure.Order < Silence.Since + (2 * _keepalive);
+    }
 
     private bool IsStop(ClusterEvent e) =>
         e.Kind is EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupInterrupted && e.Said("group") == _group;
