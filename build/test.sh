@@ -37,7 +37,7 @@ test_verb() {
   run_suite "$@"
 }
 
-# Compiles the released programs with the CPU time that nothing else wants. It needs a session of its own: Linux shares the
+# Compiles the native programs with the CPU time that nothing else wants. It needs a session of its own: Linux shares the
 # processors between sessions first, and only then by the priority of their processes.
 precompile() {
   local program
@@ -45,7 +45,7 @@ precompile() {
   [ ! -e /proc/self/autogroup ] || say 19 >/proc/self/autogroup
   chrt --idle --pid 0 "$BASHPID"
   export SharedCompilationId=clusterportal-idle # other builds must not use a compiler server that has this priority
-  for program in agent cli server; do release_program "$program" "$host_arch"; done
+  for program in agent cli; do release_program "$program" "$host_arch"; done
 }
 
 # Runs the caller's suite; filter_of says which tests are in it.
