@@ -136,7 +136,9 @@ public sealed class FirstWeekTests : IAsyncLifetime, IDisposable
         await Page.Locator(".path .nodes .active a").ClickAsync();
         await PressAsync("Take out of service…");
         await ConfirmAsync();
-        await Expect(Page.Locator("main")).ToContainTextAsync(active + " can be switched off");
+
+        // The dialog has the same words inside a longer sentence, so only the whole result counts.
+        await Expect(Page.GetByText(active + " can be switched off.", new() { Exact = true })).ToBeVisibleAsync();
         await _demo.Lab.DemoAsync(CancellationToken.None, "kill", active);
         await _demo.AnswersComeFromAsync($"{Other(active)} web1 web2");
 
