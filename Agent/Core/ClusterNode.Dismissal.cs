@@ -30,7 +30,7 @@ public sealed partial class ClusterNode
             return null;
         var serves = _groups.Table.Running > 0;
         foreach (var other in _peers.Up)
-            serves |= RunningAt(other) > 0;
+            serves |= StakeOf(other) > 0;
         return _formerNodes.Answer(head, keyRetired, path, serves, RevisionHash, now);
     }
 

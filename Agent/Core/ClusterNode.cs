@@ -50,7 +50,7 @@ public sealed partial class ClusterNode
     private readonly Polls _polls;
     private readonly PromptGrants _promptGrants;
     private readonly Counters _counters = new();
-    private readonly Func<int, int> _runningAt;
+    private readonly Func<int, int> _stakeOf;
     private readonly Func<int, bool> _acceptedBy;
     private readonly uint _boot;
     private readonly TimeSpan _addressesLinger;
@@ -112,7 +112,7 @@ public sealed partial class ClusterNode
         _watch = new HeartbeatWatch(_step, _cluster, _peers);
         _polls = new Polls(_step, _cluster, _peers);
         _promptGrants = new PromptGrants(_step, _cluster, _peers, _quorum, _grants);
-        (_runningAt, _acceptedBy) = (RunningAt, _views.AcceptedBy);
+        (_stakeOf, _acceptedBy) = (StakeOf, _views.AcceptedBy);
         RestoreGroups(start);
         _mayRunLeaselessUntil = now + quarantine + _cluster.Initdead;
         _nextKeepalive = now;
@@ -318,7 +318,7 @@ public sealed partial class ClusterNode
     {
         var (came, went) = _connectivity.Refresh(mayDeclareDead);
         _watch.Update(came, went);
-        _connectivity.ComputePartition(_runningAt);
+        _connectivity.ComputePartition(_stakeOf);
         _views.Advance(_connectivity.Partition, _coordinator.Stall.TakeTurn());
         LogPartition();
         _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest, _records.ForChangeOfVoters());
@@ -361,14 +361,19 @@ public sealed partial class ClusterNode
         _evaluateAt = Instant.Min(_fixedTimerAt, NextSilenceTimer());
     }
 
-    private int RunningAt(int member)
+    private int StakeOf(int member)
     {
+        var stake = 0;
         if (member == _cluster.Self)
-            return _groups.Table.Running;
-        var (running, reports) = (0, _peers[member].Last!.Groups);
-        for (var i = 0; i < reports.Length; i++)
-            running += reports[i].Idle ? 0 : 1;
-        return running;
+        {
+            foreach (var group in _groups.Table.All)
+                stake += GroupStake.Of(group.State);
+            return stake;
+        }
+
+        foreach (ref readonly var report in _peers[member].Last!.Groups.AsSpan())
+            stake += GroupStake.Of(report.State);
+        return stake;
     }
 
     /// <summary>The end of the lease, unless peers may count this node as fenced.</summary>

@@ -63,7 +63,7 @@ internal sealed class Connectivity(StepContext step, ClusterConfig cluster, Peer
     }
 
     /// <summary>Computes the partition anew when anything it depends on has changed.</summary>
-    /// <param name="running">How many groups a node runs.</param>
+    /// <param name="running">The <see cref="GroupStake"/> of a node's groups.</param>
     public void ComputePartition(Func<int, int> running)
     {
         var candidates = peers.Up.With(cluster.Self);
