@@ -15,6 +15,8 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     /// <summary>For a node or group that was added to a running cluster, and has never run.</summary>
     private const int FirstStartSeconds = 1_800;
 
+    private readonly PendingOutages _outages = new();
+
     /// <summary>For how many looks the snapshot has contradicted the stored state of each alert.</summary>
     private Dictionary<((string, string, string?) Alert, bool Open, bool IsAwaited), int> _looks = [];
 
@@ -39,8 +41,10 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
         var stored = open.ToLookup(Key);
         var earlier = _looks;
         _looks = [];
-        var opening = faults.Where(a => !isFirst && !stored[Key(a)].Any(known => a.Silenced || !known.Silenced)).DistinctBy(Key)
-            .Select(a => Counted(a, opens: true)).ToList();
+        var unsent = faults.Where(a => !isFirst && !stored[Key(a)].Any(known => a.Silenced || !known.Silenced)).DistinctBy(Key)
+            .ToList();
+        _outages.Look(view, unsent.Where(a => !awaited.Contains(Key(a))));
+        var opening = unsent.ConvertAll(a => Counted(_outages.Dated(a), opens: true));
         var ending = open.ExceptBy(faults.Select(Key), Key).Where(a => AlertRecovery.IsShown(a, status, now))
             .Select(a => Counted(a, opens: false)).ToList();
         HoldsEvents = opening.Concat(ending).Any(c => c.Alert.TakesEvents() && c.Seconds <= holdSeconds);
@@ -55,7 +59,9 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
             var key = (Key(alert), opens, IsAwaited: awaited.Contains(Key(alert)));
             var seconds = !opens ? SecondsToResolve : key.IsAwaited ? Math.Max(holdSeconds, FirstStartSeconds)
                 : alert.Kind is ProblemCode.ClusterSilent or ProblemCode.AgentAway ? silenceSeconds : holdSeconds;
-            return new(alert, seconds, Overdue: (_looks[key] = earlier.GetValueOrDefault(key) + 1) - seconds);
+            var beforeMove = opens ? _outages.EarlierLooks(alert) : 0;
+            _looks[key] = Math.Max(earlier.GetValueOrDefault(key), beforeMove) + 1;
+            return new(alert, seconds, Overdue: _looks[key] - seconds);
         }
     }
 
@@ -63,7 +69,7 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(LiveCluster cluster, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        if (_looks.Count > 0)
+        if (_looks.Count > 0 || !_outages.IsEmpty)
             _seen = default;
         return cluster.ChangedSince(ref _seen, now) is { } status ? Look(status, now, cluster.FirstStarts) : [];
     }

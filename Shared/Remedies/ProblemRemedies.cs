@@ -17,6 +17,9 @@ internal static class ProblemRemedies
 
     public static Sentence AwaitCheck => $"Wait for its next check, or drain it.";
 
+    internal static Sentence AwaitTable(string node) =>
+        $"Wait for {node} to check the real servers and update its table. If this lasts, check its warnings and events.";
+
     public static Sentence BringBack(string node) => $"Bring {node} back.";
 
     public static Sentence BringMissingBack(string nodes) => $"Bring the missing nodes back: {nodes}.";

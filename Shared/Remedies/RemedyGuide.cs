@@ -63,7 +63,7 @@ public static class RemedyGuide
         ProblemCode.NoStandby => [MakeAvailable(Node)],
         ProblemCode.GroupPinned => [Release],
         ProblemCode.ConditionFailed => [FixCondition(Node)],
-        ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight, HoldService],
+        ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight, AwaitTable(Node), HoldService],
         ProblemCode.ServerDown => [StartServer, PrepareServer],
         ProblemCode.ServersUnreachable => [ReachServers(Node)],
         ProblemCode.ResourceImpaired => [RepairResource],

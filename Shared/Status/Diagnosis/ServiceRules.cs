@@ -98,7 +98,9 @@ internal static class ServiceRules
         if (service.Outage(view.Status.Cluster.Revision) is not { } reason)
             return null;
         var (name, node) = (service.Declared.Name, service.Director!.Node);
-        var drained = reason is ServiceView.NoWeight or ServiceView.OnFallback
+        // The table follows a check, and the end of a drain, a moment later.
+        var tableLags = reason is ServiceView.NoWeight or ServiceView.OnFallback && view.HealthOf(name).Taking(service.Declared).Any();
+        var drained = !tableLags && reason is ServiceView.NoWeight or ServiceView.OnFallback
             ? service.Declared.RealServers.FirstOrDefault(server => server.Drain && view.HealthOf(name).IsUp(service.Declared, server))
             : null;
         var fallback = reason == ServiceView.OnFallback ? service.Row!.Destinations.First(d => d.Fallback).Remote : null;
@@ -116,6 +118,8 @@ internal static class ServiceRules
             _ => ($"{name} is missing from the IPVS table of {node}, or incomplete there.",
                 NeedsNamedGroup(service) ? ProblemRemedies.HoldService : ProblemRemedies.CheckEvents(node)),
         };
+        if (tableLags && service.Row!.Refused.Count == 0)
+            text.Remedy = ProblemRemedies.AwaitTable(node);
         return new(ProblemCode.ServiceDead, Critical, SubjectKind.Service, name, text.Message, text.Remedy)
         {
             Nodes = [node],
