@@ -2,6 +2,7 @@ using ClusterPortal.Client.Components.Editing;
 using ClusterPortal.Client.Components.Operations;
 using ClusterPortal.Client.Layout;
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using Microsoft.AspNetCore.Components;
@@ -33,6 +34,9 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
 
     /// <summary>What the snapshot means now. Only while there is one.</summary>
     public ClusterView View => ClusterView.Of(Status!, Now);
+
+    /// <summary>Only while there is a snapshot.</summary>
+    public ServerNames ServerNames => ServerNames.Of(Status!.Topology);
 
     /// <summary>The moment that is looked at; null: now.</summary>
     public DateTimeOffset? Past { get; private set; }

@@ -20,8 +20,16 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
     /// <summary>In the order in which they start; one row for each node that has the resource.</summary>
     public static IReadOnlyList<ResourceRow> Of(Group group, ClusterStatus status, DateTimeOffset now)
     {
-        var fresh = status.Nodes.Where(n => ClusterView.Of(status, now).IsReporting(n.Name)).ToList();
-        return [.. group.Resources.SelectMany(resource => Rows(group, resource, fresh, status.Cluster.Revision))];
+        var view = ClusterView.Of(status, now);
+        var fresh = status.Nodes.Where(n => view.IsReporting(n.Name)).ToList();
+        return [.. group.Resources.SelectMany(RowsOf)];
+
+        IEnumerable<ResourceRow> RowsOf(Resource resource)
+        {
+            if (resource is IpResource vip && view.PendingAddresses.Contains(vip.Address))
+                return [new(vip, Node: null, GroupState.Stopped, Sentence.Text($"{vip.Address} waits for the rollout."))];
+            return Rows(group, resource, fresh, status.Cluster.Revision);
+        }
     }
 
     private static IEnumerable<ResourceRow> Rows(Group group, Resource resource, List<NodeStatus> fresh, long revision)

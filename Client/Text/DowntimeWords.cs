@@ -12,6 +12,9 @@ public static class DowntimeWords
     public static string Downtime(this IStringLocalizer words, Incident incident) =>
         Say(words, incident.DowntimeMs, incident.Measured, incident.DowntimeBound);
 
+    public static string Downtime(this IStringLocalizer words, ShorterDowntime part) =>
+        Say(words, part.DowntimeMs, part.Measured, part.DowntimeBound);
+
     /// <summary>For a label in a picture, which has room only for a sign.</summary>
     public static string BriefDowntime(this IStringLocalizer words, FailoverStory move)
     {

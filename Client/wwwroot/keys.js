@@ -27,6 +27,8 @@
       const at = document.activeElement === document.body && walked ? rows.findIndex(row => place(row) === walked) : rows.indexOf(document.activeElement);
       const next = rows[Math.max(0, Math.min(rows.length - 1, at + by))];
       next?.focus();
+      // A long list draws more rows only when the end of its last one is in view, and on a phone that is far below the link.
+      next?.closest('tr').scrollIntoView({ block: 'nearest' });
       walked = place(next);
     }
   });

@@ -29,12 +29,22 @@ public sealed record Incident(DateTimeOffset StartedAt, OutageCause Cause)
     /// <value>The virtual services that it affected.</value>
     public IReadOnlyList<string> Services { get; init; } = [];
 
+    /// <value>The groups and services whose downtime was shorter than the incident's; null if there are none.</value>
+    public IReadOnlyList<ShorterDowntime>? Shorter { get; init; }
+
     /// <value>The id of its longest failover, as in the status; null if none is known.</value>
     public long? FailoverId { get; init; }
 
     /// <value>The last change in the two minutes before it; null if there was none.</value>
     public PrecedingChange? Change { get; init; }
 }
+
+/// <summary>What one group or virtual service lost in an incident that it shares with others.</summary>
+/// <param name="Subject">The name of the group or service.</param>
+/// <param name="DowntimeMs">The sum of its gaps.</param>
+/// <param name="Measured">A probe measured all of them.</param>
+/// <param name="DowntimeBound">at-most or at-least if the events show only this bound; otherwise null.</param>
+public sealed record ShorterDowntime(string Subject, long DowntimeMs, bool Measured, string? DowntimeBound);
 
 /// <summary>A revision or an operator's action shortly before an incident. It need not be the cause.</summary>
 /// <param name="At">When it was made.</param>

@@ -88,6 +88,9 @@ public sealed class ClusterView
 
     internal HashSet<string> Unstartable => field ??= UnstartableGroups.Of(Status.Topology);
 
+    /// <value>The new VIPs of running groups that a rollout has yet to give to the owner. They have never served.</value>
+    public IReadOnlySet<string> PendingAddresses => field ??= Groups.SelectMany(PendingAddressesOf).ToHashSet(StringComparer.Ordinal);
+
     /// <value>Those of coordinated clones, from the newest report that a quorum confirms.</value>
     public IReadOnlyList<AttributeReport> Attributes =>
         Reports.Where(report => report.Attributes is not null).MaxBy(report => (report.Membership.ViewTerm, report.At))?.Attributes ?? [];
@@ -239,6 +242,18 @@ public sealed class ClusterView
     private IEnumerable<(string Node, CheckReport Check)> ChecksOf(string service) =>
         (_checks ??= Reports.SelectMany(r => r.Checks, (r, check) => (r.Node, Check: check))
             .ToLookup(found => found.Check.Service, StringComparer.Ordinal))[service];
+
+    /// <summary>A node lists all VIPs of its revision.</summary>
+    private IEnumerable<string> PendingAddressesOf(GroupView group)
+    {
+        if (!PortalRules.IsRollingOut(Status) || group.Owners.Count == 0)
+            return [];
+        var owner = ReportOf(group.Owners[0])!;
+        if (owner.RevisionNumber >= Status.Cluster.Revision)
+            return [];
+        var unheld = group.Addresses.Where(address => !HoldersOf(address).Any());
+        return unheld.Except(owner.Addresses.Select(known => known.Address), StringComparer.Ordinal);
+    }
 
     private List<ServiceView> JoinServices()
     {

@@ -22,6 +22,7 @@ public sealed class ServedView
         All =
         [
             .. view.Groups.Where(group => group.IsWanted).SelectMany(group => Of(view, group.Enabled, seen, traffic))
+                .Select(one => view.PendingAddresses.Contains(one.Address ?? "") ? Pending(one) : one)
                 .Select(one => one is { State: ServedState.Served, Service: { } name } && dead.Contains(name) ? OnFallback(one) : one),
         ];
         _vips = All.Where(one => one.Service is null).ToLookup(one => one.Group, StringComparer.Ordinal);
@@ -72,6 +73,14 @@ public sealed class ServedView
         let lost = RouteComparison.UnreachedClients(view, one, vip, owner)
         where lost is not null
         select (view.ReportOf(owner)!, new TrafficReport(one.Name, vip, Port: 0) { LostRoute = lost });
+
+    /// <summary>The standbys get a new VIP first, and test it before any node has it.</summary>
+    private static ServedStatus Pending(ServedStatus tested) =>
+        Testimony.Unverified(tested.Group, $"{tested.Address} waits for the rollout.") with
+        {
+            Address = tested.Address,
+            Service = tested.Service,
+        };
 
     /// <summary>A client check may not be able to tell the fallback from the service.</summary>
     private static ServedStatus OnFallback(ServedStatus answered) => answered with

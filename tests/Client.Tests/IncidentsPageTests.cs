@@ -28,6 +28,41 @@ public sealed class IncidentsPageTests : Circuit
     }
 
     [Fact]
+    public void An_incident_shows_each_downtime_and_what_its_revision_did()
+    {
+        var shared = Gap(26_000) with { Shorter = [new("http", 3_000, Measured: true, DowntimeBound: null)] };
+        Portal.MoreIncidents.Add(shared with { Change = new(Samples.Now, "ada", 12, null, null) });
+
+        Assert.Matches("(?s)revision 12 by ada.*raise web1.*Undo.*26.s, estimated.*http: 3.s, measured", Rows(Open())[0]);
+    }
+
+    [Theory]
+    [InlineData("incidents")]
+    [InlineData("revisions")]
+    [InlineData("events")]
+    public void The_history_names_real_servers_but_leaves_a_users_text_alone(string section)
+    {
+        const string server = "192.168.2.250:80";
+        var drained = Sentence.Text($"{"http"}/{server} is drained");
+        Portal.MoreIncidents.Add(Gap(5_000) with { Cause = new(ProblemCode.ServerDown, drained) });
+        Portal.LaterRevisions.Add(new(14, Samples.Now, "ada", KeyedText.OrVerbatim("patch " + server), "d", 1));
+        Portal.LaterRevisions.Add(new(13, Samples.Now, "ada", drained, "c", 1));
+        Portal.History.Add(Samples.Event(400, "lvs-backup", EventKind.CheckFailed, EventSeverity.Warning, ("server", server)));
+
+        var text = Visit(section).Markup;
+
+        Assert.Contains($"lvs-master ({server})", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("patch lvs-master", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("192.168.2.250:8080")]
+    [InlineData("http://192.168.2.250:80/health")]
+    [InlineData("lvs-master (192.168.2.250:80)")]
+    public void Another_port_a_URL_and_a_named_server_get_no_name(string text) =>
+        Assert.Equal(text, ServerNames.Of(Samples.Topology()).AddTo(text));
+
+    [Fact]
     public void The_range_selects_the_bars_and_the_incidents_and_one_VIP_has_one_row()
     {
         var page = Open();

@@ -24,6 +24,21 @@ public sealed class PathPictureTests : Circuit
     }
 
     [Fact]
+    public void The_picture_follows_a_service_that_dies_while_the_page_is_open()
+    {
+        var status = Edits.RunningOn("lvs-master");
+        var http = status.Topology.VirtualServices[0];
+        var withDeadApi = status.Topology with { VirtualServices = [http, http with { Name = "api", Port = 8080 }] };
+        Portal.Status = status;
+        var page = Visit();
+        Assert.Equal("Servers of http", page.Find(".path .servers h3").TextContent);
+
+        Portal.Push(status with { Topology = withDeadApi });
+
+        page.WaitForAssertion(() => Assert.Equal("Servers of api", page.Find(".path .servers h3").TextContent));
+    }
+
+    [Fact]
     public void A_VIP_that_no_node_holds_stands_with_the_clients()
     {
         Portal.Status = Edits.WithoutQuorum();

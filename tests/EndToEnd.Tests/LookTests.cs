@@ -22,7 +22,8 @@ public sealed class LookTests
     [Fact]
     [Trait("Suite", "extended")]
     public Task The_main_pages_are_whole_and_accessible() =>
-        LookAsync(Phone, Stop.All.Where(stop => stop.Name is "overview" or "map" or "groups" or "service" or "topology-plan" or "yaml"));
+        LookAsync(Phone, Stop.All.Where(stop =>
+            stop.Name is "overview" or "map" or "groups" or "service" or "services-many" or "topology-plan" or "yaml"));
 
     private static async Task LookAsync(View view, IEnumerable<Stop> stops)
     {

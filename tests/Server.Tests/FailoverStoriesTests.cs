@@ -27,6 +27,21 @@ public sealed class FailoverStoriesTests
         Assert.Equal(_events.Single(e => e is { Kind: EventKind.HeartbeatMissed, Node: "lb2" } && e.Data["count"] == "1").Id, story.Id);
     }
 
+    [Theory]
+    [InlineData("the cable of eth0 is out", "condition.no-carrier", true)]
+    [InlineData("eth0 has no carrier", null, true)]
+    [InlineData("the modem has no carrier", "other", false)]
+    public void A_pulled_cable_is_known_by_its_key_or_by_an_old_agents_English(string reason, string? key, bool isDated)
+    {
+        Runs("lb1", at: 0);
+        var said = KeyedText.Link(reason, key is null ? null : new KeyedMessage { Key = key });
+        Say("lb1", 9_400, EventKind.GroupFailed, ("group", "vip"), ("reason", said));
+        PowerLoss();
+        _events.RemoveAll(e => e.Node == "client");
+
+        Assert.Equal(isDated, Tell(20_000)[0] is { DowntimeMs: > 2_000, DowntimeBound: not DowntimeBounds.AtLeast });
+    }
+
     [Fact]
     public void A_gap_long_after_a_move_is_not_its_downtime()
     {

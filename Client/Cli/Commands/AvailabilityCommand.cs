@@ -60,6 +60,9 @@ internal static class AvailabilityCommand
         return Wording.Downtime(Wording.Length(ms) + (one.EndedAt is null ? " so far" : ""), one.Measured, one.DowntimeBound);
     }
 
+    private static string Shorter(ShorterDowntime part) =>
+        $" ({part.Subject}: {Wording.Downtime(Wording.Length(part.DowntimeMs), part.Measured, part.DowntimeBound)})";
+
     private static string Affected(List<string> names) =>
         string.Join(',', names.Take(MostNamed)) + (names.Count > MostNamed ? $",+{names.Count - MostNamed}" : "");
 
@@ -73,6 +76,6 @@ internal static class AvailabilityCommand
             { Revision: { } revision } change => $" (after revision {revision} by {change.By})",
             { } change => $" (after \"{change.Action} {change.Target}\" by {change.By})",
             null => "",
-        },
+        } + string.Concat((one.Shorter ?? []).Take(MostNamed).Select(Shorter)),
     ];
 }

@@ -28,6 +28,8 @@ public sealed partial class ChangePanel
 
     private bool IsPlanned => _review is not null && _planned == Draft.Text;
 
+    private bool IsRefused => _review is { IsRefused: true } || _error is { Code: Codes.Conflict };
+
     private bool MayApply => !_busy && Draft.Theirs is null && IsPlanned && _review!.MayProceed;
 
     private static string UsualWhy => Sentence.Text($"Edit the topology");
@@ -67,6 +69,17 @@ public sealed partial class ChangePanel
         var answer = await Page.Portal.Plan(Page.Cluster, _planned);
         (_review, _error, _applied) = (PlanReview.Of(answer), answer.Error, null);
     });
+
+    /// <summary>A draft that was edited since its plan may be half typed, so it is not sent.</summary>
+    private async Task PlanAgainAsync()
+    {
+        _error = null;
+        if (IsPlanned)
+            await PlanAsync();
+        else
+            _review = null;
+        _revealed = _review; // the page must not scroll by itself
+    }
 
     private Task ApplyAsync() => Busy(async () =>
     {

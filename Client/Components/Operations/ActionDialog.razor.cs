@@ -42,6 +42,8 @@ public sealed partial class ActionDialog
 
     private bool IsObstructed => _review?.Plan.Problems.Any(problem => problem.Code == OperationRequest.Obstructed) == true;
 
+    private bool IsRefused => IsObstructed || _review is { IsRefused: true } || _error is { Code: Codes.Conflict };
+
     public async Task AskAsync(OperationRequest request)
     {
         var (asked, advice) = (++_asked, Adviser.Of(Page.Status!, request, Page.Now));
@@ -63,6 +65,23 @@ public sealed partial class ActionDialog
         if (advice.Grade == Grade.AtOnce && (!isHarmless || error is not null))
             _dialog?.Show();
         StateHasChanged();
+    }
+
+    /// <summary>Starts nothing, however harmless the action has become: the user may have left the screen.</summary>
+    private async Task PlanAgainAsync()
+    {
+        _error = null;
+        if (!OperationRequest.HasPlan(_request!.Kind))
+            return;
+        var asked = ++_asked;
+        _isPlanning = true;
+        var plan = await Page.Portal.PlanAction(Page.Cluster, _request);
+        if (asked != _asked)
+            return;
+        _isPlanning = false;
+        _advice = Adviser.Of(Page.Status!, _request, Page.Now);
+        _review = PlanReview.Of(plan);
+        _error = plan.Error;
     }
 
     private async Task<PortalError?> StartAsync()

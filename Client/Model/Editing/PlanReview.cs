@@ -10,6 +10,8 @@ public sealed class PlanReview(TopologyPlan plan)
 
     public bool Stops => Allowance.NeededFor(plan.Impacts) == Allowance.Stop;
 
+    public bool IsRefused => plan.Refusal is not null;
+
     public bool NeedsConsent => Stops || plan.Caveats.Count > 0;
 
     /// <value>For the call that carries the plan out.</value>

@@ -28,6 +28,17 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         return headline with { Text = $"{Drill(view, words)} {headline.Text}".TrimStart() };
     }
 
+    /// <summary>What the move cost. Empty beside an outage that goes on, where it would read as that outage's length.</summary>
+    public string Downtime(IStringLocalizer words) => Move switch
+    {
+        _ when Grade == "bad" && !NamesMove => "",
+        { ClientGapMs: { } measured } => words.Say("Move_Gap", ("time", words.Downtime(measured))),
+        { DowntimeMs: { } most, DowntimeBound: DowntimeBounds.AtMost } => words.Say("Move_AtMost", ("time", words.Downtime(most))),
+        { DowntimeMs: { } least, DowntimeBound: DowntimeBounds.AtLeast } => words.Say("Move_AtLeast", ("time", words.Downtime(least))),
+        { DowntimeMs: { } estimated } => words.Say("Move_Estimate", ("time", words.Downtime(estimated))),
+        _ => "",
+    };
+
     /// <summary>A drill that was started on a node has no name.</summary>
     private static string Drill(ClusterView view, IStringLocalizer words)
     {

@@ -20,38 +20,24 @@ internal static class HeadlineFacts
         foreach (var key in (string[])["what", "servers"])
         {
             if (data.TryGetValue(key, out var list))
-                data[key] = WithNames(list, topology);
+                data[key] = string.Join(Comma, list.Split(Comma).Select(ServerNames.Of(topology).Brief));
         }
 
-        if (verdict.Word == VerdictWord.Healthy && ClusterJudge.Addresses(topology).Count() is > 1 and var vips)
+        if (verdict.Word == VerdictWord.Healthy && data["address"].Split(Comma).Length is > 1 and var vips)
         {
             data["variant"] = "several";
             data["n"] = Ages.Count(vips);
         }
 
         var sentence = words.Sentence(verdict with { Data = data });
+        if (view.PendingAddresses.Count > 0)
+            sentence += " " + Pending(view.PendingAddresses, words);
         return verdict.Grade == "good" ? $"{sentence} {Drained(topology, words)}".TrimEnd() : sentence;
     }
 
-    /// <summary>A machine that serves several ports keeps the endpoint, which says which of them is meant.</summary>
-    private static string WithNames(string list, ClusterTopology topology)
-    {
-        if (!list.Contains(':', StringComparison.Ordinal))
-            return list;
-        var nodes = new ServerNodes(topology);
-        var servers = topology.VirtualServices
-            .SelectMany(service => service.RealServers, (service, server) =>
-                (Endpoint: IpvsCompiler.ServerName(service, server), Name: server.Name ?? nodes.Of(server)))
-            .Where(server => server.Name is not null).Distinct().ToList();
-        return string.Join(Comma, list.Split(Comma).Select(Named));
-
-        string Named(string endpoint)
-        {
-            if (servers.Find(server => server.Endpoint == endpoint).Name is not { } name)
-                return endpoint;
-            return servers.Count(server => server.Name == name) == 1 ? name : $"{name} ({endpoint})";
-        }
-    }
+    private static string Pending(IReadOnlySet<string> vips, IStringLocalizer words) => vips.Count == 1
+        ? words.Say("Headline_PendingOne", ("address", vips.First()))
+        : words.Say("Headline_Pending", ("n", vips.Count));
 
     private static string Drained(ClusterTopology topology, IStringLocalizer words)
     {

@@ -35,7 +35,8 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
         var rate = services.Sum(service => service.Rate);
         var hasTraffic = rate > 0 && level >= ServiceLevel.Partial;
         var title = hasTraffic ? new Phrase("Path_Rate", ("n", Ages.Short((ulong)rate))) : new("Path_Clients");
-        var unheld = wanted.SelectMany(group => group.Addresses).Where(vip => !_view.HoldersOf(vip).Any());
+        var unheld = wanted.SelectMany(group => group.Addresses)
+            .Where(vip => !_view.HoldersOf(vip).Any() && !_view.PendingAddresses.Contains(vip));
         var knowsHolders = GroupRows.SeesAll(_view) && _view.Verdict.Word != ProblemCode.Observing;
         var state = new BoxState(Grades.Of(level), level switch
         {

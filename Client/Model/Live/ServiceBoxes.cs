@@ -29,7 +29,7 @@ internal sealed class ServiceBoxes(ClusterStatus status, DateTimeOffset now)
         PathBox Server(ServerRow server, RealServer entry)
         {
             var state = StateOf(server, hasDirector, lost.Contains(hosts.Of(entry) ?? ""));
-            if (away.Contains(hosts.Of(entry) ?? ""))
+            if (server.IsOutOfService || away.Contains(hosts.Of(entry) ?? ""))
                 state = new("warn", "Node_out-of-service");
             var address = entry.Port == 0 || entry.Port == declared.Port ? entry.Address : server.Remote;
             return new(server.Remote, Phrase.Name(server.Name ?? address), state, BoxSize.OneLine)

@@ -67,6 +67,12 @@ public sealed record ServerRow(
     /// <value>Its own name, or else that of the node with its address.</value>
     public string? Name { get; init; }
 
+    /// <value>It takes no connections, and its node is out of service.</value>
+    public bool IsOutOfService { get; init; }
+
+    /// <value>The text for its state where there is no room for a reason.</value>
+    public string StateKey => IsOutOfService ? "Node_out-of-service" : "Server_" + State;
+
     public string Title => Name ?? Remote;
 
     public bool IsDeclared => State is not ("foreign" or "fallback");

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
@@ -50,9 +51,26 @@ public static class ServiceRows
             .Select(s => Declared(s, active[s.Name].FirstOrDefault(), directors, seesAll, nodes))
             .Select(row => seesAll && HasNoDirector(view, row) ? row with { Servers = [.. row.Servers.Select(WithoutDirector)] } : row)
             .ToList();
+        MarkOutOfService(rows, status.Topology);
         foreach (var node in status.Nodes.Where(n => view.IsReporting(n.Name)))
             rows.AddRange(node.Report!.Table.Services.Where(s => s.Name is null).Select(s => Foreign(node, s)));
         return rows;
+    }
+
+    private static void MarkOutOfService(List<ServiceRow> rows, ClusterTopology topology)
+    {
+        var away = topology.Nodes.Where(node => node.OutOfService is not null).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        if (away.Count == 0)
+            return;
+        var hosts = new ServerNodes(topology);
+        for (var i = 0; i < rows.Count; i++)
+        {
+            var declared = rows[i].Declared!.RealServers;
+            rows[i] = rows[i] with { Servers = [.. rows[i].Servers.Zip(declared, Marked), .. rows[i].Servers.Skip(declared.Count)] };
+        }
+
+        ServerRow Marked(ServerRow row, RealServer server) =>
+            row with { IsOutOfService = row.State is "drained" or "down" && away.Contains(hosts.Of(server) ?? "") };
     }
 
     /// <summary>From the director that gets its clients; else from whoever has it in a table, the newest report first.</summary>

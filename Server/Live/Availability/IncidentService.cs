@@ -24,8 +24,12 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
     /// <summary>All that are kept, newest first. Pass those that a user gets through <see cref="ExplainAsync"/>.</summary>
     /// <param name="subject">The name of a group or virtual service; empty for all.</param>
     internal async Task<List<Incident>> ListAsync(
-        LiveCluster cluster, string subject, DateTimeOffset? at, CancellationToken cancellationToken) =>
-        Incidents.Shared(await OfEachSubjectAsync(cluster, subject, at, cancellationToken));
+        LiveCluster cluster, string subject, DateTimeOffset? at, CancellationToken cancellationToken)
+    {
+        // Gaps that are cut off at a past moment would be joined differently, so they are joined first.
+        var all = Incidents.Shared(await OfEachSubjectAsync(cluster, subject, at, cancellationToken));
+        return all.ConvertAll(one => one.EndedAt >= at ? one with { EndedAt = null } : one);
+    }
 
     /// <summary>The incidents of each group and service, before those that began together are joined.</summary>
     internal async Task<List<Incident>> OfEachSubjectAsync(
@@ -34,11 +38,13 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         var stored = await store.OutagesAsync(cluster.Head.Id, cancellationToken);
         var now = time.GetUtcNow();
         var spans = EventGaps.WithNewest(stored, cluster, now);
-        var range = AvailabilityService.Until(at, now);
+        var range = AvailabilityService.Until(at: null, now);
+        var until = AvailabilityService.Until(at, now).To;
         var down = AvailabilityService.Down(cluster, now);
         return [.. spans.GroupBy(span => span.KindAndName)
             .Where(own => subject.Length == 0 || own.Key.Name == subject)
-            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), range.To))];
+            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), now, until))
+            .Where(one => one.StartedAt < until)];
     }
 
     /// <summary>Adds the change that preceded each, and masks secrets.</summary>

@@ -14,7 +14,9 @@ internal static class Incidents
 
     /// <summary>Those of one subject, newest first.</summary>
     /// <param name="spans">See <see cref="CountedSpans"/>.</param>
-    public static List<Incident> Of((SubjectKind Kind, string Name) subject, IEnumerable<AvailabilitySpan> spans, DateTimeOffset now)
+    /// <param name="until">Downtime counts up to this moment; by default up to now.</param>
+    public static List<Incident> Of(
+        (SubjectKind Kind, string Name) subject, IEnumerable<AvailabilitySpan> spans, DateTimeOffset now, DateTimeOffset? until = null)
     {
         var gaps = SpanRun.Of(spans.Where(span => span.State == ServedState.NotServed)).ToLookup(IsPlanned);
         List<List<SpanRun>> joined = [];
@@ -26,7 +28,7 @@ internal static class Incidents
         }
 
         return [.. joined.Concat(gaps[true].Select(move => new List<SpanRun> { move }))
-            .Select(together => Describe(subject, together, now)).OrderByDescending(incident => incident.StartedAt)];
+            .Select(together => Describe(subject, together, now, until ?? now)).OrderByDescending(incident => incident.StartedAt)];
     }
 
     /// <summary>Newest first. Overlapping is not enough, or a service that is down for days would hide all else.</summary>
@@ -102,6 +104,7 @@ internal static class Incidents
     private static Incident Merge(List<Incident> parts)
     {
         var worst = parts.MaxBy(one => (one.DowntimeMs, one.Groups.Count))!;
+        var shorter = DowntimeOfEach(parts).Where(one => one.DowntimeMs < worst.DowntimeMs).ToList();
         return worst with
         {
             StartedAt = parts[0].StartedAt,
@@ -109,8 +112,17 @@ internal static class Incidents
             Groups = [.. parts.SelectMany(one => one.Groups).Distinct(StringComparer.Ordinal)],
             Services = [.. parts.SelectMany(one => one.Services).Distinct(StringComparer.Ordinal)],
             FailoverId = worst.FailoverId ?? parts.Max(one => one.FailoverId),
+            Shorter = shorter.Count > 0 ? shorter : null,
         };
     }
+
+    private static IEnumerable<ShorterDowntime> DowntimeOfEach(List<Incident> parts) =>
+        from part in parts
+        where part.DowntimeMs is not null
+        from name in part.Groups.Concat(part.Services)
+        group part by (Name: name, IsGroup: part.Groups.Count > 0) into own
+        let bound = own.Select(one => one.DowntimeBound).FirstOrDefault(word => word is not null)
+        select new ShorterDowntime(own.Key.Name, own.Sum(one => one.DowntimeMs ?? 0), own.All(one => one.Measured), bound);
 
     /// <summary>Joined to a service's own gaps, the outage of its group would be listed twice. A pause of a moment ends nothing.</summary>
     private static bool Differs(SpanRun gap, List<SpanRun> earlier) => ProblemOf(gap) != ProblemOf(earlier[^1])
@@ -123,7 +135,7 @@ internal static class Incidents
         && gap.Spans.Exists(span =>
             span.IsFromEvents && Downtime.IsPlanned(span.Cause!.MoveCause) && span.Length * 2 >= gap.To - gap.From);
 
-    private static Incident Describe((SubjectKind Kind, string Name) subject, List<SpanRun> gaps, DateTimeOffset now)
+    private static Incident Describe((SubjectKind Kind, string Name) subject, List<SpanRun> gaps, DateTimeOffset now, DateTimeOffset until)
     {
         var (from, to, spans) = (gaps[0].From, gaps[^1].To, gaps.SelectMany(gap => gap.Spans).ToList());
         var counted = Counted(spans);
@@ -138,11 +150,11 @@ internal static class Incidents
         return new(from, lead.Cause! with { MoveCause = move?.Cause!.MoveCause ?? lead.Cause.MoveCause })
         {
             EndedAt = to < now ? to : null,
-            DowntimeMs = ms > 0 || measured.Count > 0 ? ms : null,
+            DowntimeMs = ms > 0 || measured.Count > 0 ? SpanRun.Ms(SpanRun.Of(counted), from, until) : null,
             DowntimeBound = counted is [var only] ? only.DowntimeBound : null,
             Measured = measured.Count > 0 && SpanRun.Ms(measured, from, to) == ms,
             Planned = IsPlanned(gaps[0]),
-            Gaps = gaps.Count(gap => gap.To > gap.From),
+            Gaps = gaps.Count(gap => gap.To > gap.From && gap.From < until),
             Groups = subject.Kind == SubjectKind.Group ? [subject.Name] : [],
             Services = subject.Kind == SubjectKind.Service ? [subject.Name] : [],
             FailoverId = move?.FailoverId,

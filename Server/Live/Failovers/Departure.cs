@@ -126,9 +126,14 @@ internal sealed class Departure
     {
         if (Silence is null || _ownWords.Find(e => e.Is(EventKind.GroupFailed, "group", _group)) is not { } failure)
             return false;
-        var isCarrier = failure.Said("reason")?.EndsWith("no carrier", StringComparison.Ordinal) == true;
+        var isCarrier = IsLostCarrier(failure.Said("reason") ?? "");
         return isCarrier && failure.Order > Silence.Since && failure.Order < Silence.Since + (2 * _keepalive);
     }
+
+    /// <summary>Agents of the first release send no keys, and their English cannot change any more.</summary>
+    private static bool IsLostCarrier(string reason) => KeyedText.Of(reason) is { } message
+        ? message.Key == "condition.no-carrier"
+        : reason.EndsWith(" has no carrier", StringComparison.Ordinal);
 
     private bool IsStop(ClusterEvent e) =>
         e.Kind is EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupInterrupted && e.Said("group") == _group;

@@ -81,10 +81,7 @@ internal static class OutageRules
     {
         var (node, owner) = (group.Owners[0], view.ReportOf(group.Owners[0])!);
         var isBehind = owner.RevisionNumber < view.Status.Cluster.Revision;
-        var missing = group.Addresses.Where(address => !view.HoldersOf(address).Any()).ToList();
-        // A VIP that a rollout has yet to give to the owner has never served. A node lists all VIPs of its revision.
-        if (isBehind && PortalRules.IsRollingOut(view.Status))
-            missing = [.. missing.Intersect(owner.Addresses.Select(known => known.Address), StringComparer.Ordinal)];
+        var missing = group.Addresses.Where(vip => !view.HoldersOf(vip).Any() && !view.PendingAddresses.Contains(vip)).ToList();
         if (missing.Count == 0)
             return null;
         var isPending = isBehind || group.Plan?.WaitingFor == WaitReasons.Start;

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -172,11 +173,16 @@ internal static class VerdictRules
             ProblemCode.RevisionBehind => Degraded("behind", nodes, ("what", Number(status.Cluster.Revision))),
             ProblemCode.NodeStandby or ProblemCode.GroupPinned when Displaced(view, problem) is { } displaced =>
                 (VerdictWord.OnStandby, [.. displaced, .. SeveralPins(view, problem)]),
+            ProblemCode.NoStandby or ProblemCode.FewerDirectors when AreOutOfService(status, problem.Nodes) =>
+                Degraded(problem.Code, ("what", subject), nodes, ("variant", "planned-" + problem.Code)),
             ProblemCode.NotBalanced => (problem.Code, Healthy(view).Data),
             _ when problem.SubjectKind is SubjectKind.Node or SubjectKind.Cluster => Degraded(problem.Code, nodes),
             _ => Degraded(problem.Code, ("what", subject), nodes),
         };
     }
+
+    private static bool AreOutOfService(ClusterStatus status, IReadOnlyList<string> nodes) =>
+        nodes.All(node => StandbyCause.Of(status, node) == StandbyCause.OutOfService);
 
     private static IEnumerable<(string, string)> DeadServices(ClusterProblem worst, List<string> all)
     {
@@ -239,6 +245,8 @@ internal static class VerdictRules
     private static (string Word, (string Name, string Value)[] Data) Healthy(ClusterView view)
     {
         var addresses = view.Groups.Where(group => group.IsWanted).SelectMany(group => group.Addresses).ToList();
+        if (view.PendingAddresses.Count > 0)
+            addresses = [.. view.Reports.SelectMany(report => report.HeldAddresses())];
         return addresses.Count == 0
             ? (VerdictWord.HealthyBare, Votes(view))
             : (VerdictWord.Healthy,

@@ -36,20 +36,6 @@ public sealed class ChangeDialogTests : DialogCircuit
     }
 
     [Fact]
-    public void A_refused_plan_can_be_made_again_when_its_obstacle_has_gone()
-    {
-        Portal.PlanToGive = new TopologyPlan([], []) { Refusal = "A rollout is running." };
-        Edit(Server);
-        Answer("weight", "2");
-        Portal.PlanToGive = new TopologyPlan([], []);
-
-        Page.Find("button.again").Click();
-
-        Assert.Empty(Page.FindAll("dialog .refusal"));
-        Assert.Equal("2", Field("weight").GetAttribute("value"));
-    }
-
-    [Fact]
     public void An_error_of_the_portal_elsewhere_names_its_place()
     {
         Portal.PlanToGive = new TopologyPlan([new("/nodes/0/priority", "out-of-range", "Too high.")], []);

@@ -18,6 +18,20 @@ public static class Edits
     public static ClusterStatus WithSilent(this ClusterStatus status, string node) =>
         status with { Nodes = [.. status.Nodes.Select(n => n.Name == node ? n with { Connected = false } : n)] };
 
+    public static ClusterStatus RollingOut(this ClusterStatus status)
+    {
+        var rollout = new ClusterOperation
+        {
+            Id = Guid.NewGuid(),
+            Kind = OperationKind.Apply,
+            Subject = "revision",
+            By = "ada",
+            StartedAt = status.At,
+            State = OperationState.Running,
+        };
+        return status with { Operations = [rollout] };
+    }
+
     /// <summary>A real table, no failing check and no warning.</summary>
     public static ClusterStatus Calm(this ClusterStatus status) => status.WithAll(r => r with
     {

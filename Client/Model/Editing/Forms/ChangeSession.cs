@@ -40,6 +40,9 @@ public sealed class ChangeSession(IPortal portal, string cluster, ChangeForm for
     /// <summary>No plan is on its way: the user is still in a field, or the last attempt failed.</summary>
     public bool NeedsPreview => _typing is not null || (Error is not null && Review is null);
 
+    /// <summary>The state of the cluster stands in the way, not the answers.</summary>
+    public bool IsRefused => Review is { IsRefused: true } || Error is { Code: Codes.Conflict };
+
     public bool MayApply => Review is { MayProceed: true } && !IsApplying;
 
     private bool IsAnswered => !form.Questions().Any(question => form.IsMissing(question) || form.MistakeIn(question).Length > 0);
