@@ -55,7 +55,7 @@ internal sealed class CloneControl(LocalCopy copy)
         if (interval == TimeSpan.Zero)
             return copy is { IsCoordinated: true, IsHealthy: true } ? copy.Word : await copy.Probe(cancellation);
         // Clients wait for that promotion, and its notifications would queue behind the monitor.
-        return copy.IsHealthy && copy.Turns.LeadsToPromotion && copy.Now < copy.MonitoredAt + interval + longest
+        return copy.IsHealthy && copy.AwaitsPromotion && copy.Now < copy.MonitoredAt + interval + longest
             ? copy.Word
             : await Monitor(longest, interval, cancellation);
     }
@@ -119,12 +119,11 @@ internal sealed class CloneControl(LocalCopy copy)
             : WithNotice(word);
     }
 
-    /// <summary>Replication that works shows that a failed notification has done no harm.</summary>
     private ResourceWord WithNotice(ResourceWord word)
     {
         if (copy.Watch is { Phase: CopyPhase.Replicating } or { Phase: CopyPhase.Primary, Reading.Followers.Count: > 0 })
-            copy.Turns.FailedNotice = null;
-        return word is { Condition: ResourceCondition.Running, IsImpaired: false } && copy.Turns.FailedNotice is { } notice
+            copy.OnReplicating();
+        return word is { Condition: ResourceCondition.Running, IsImpaired: false } && copy.FailedNotice is { } notice
             ? ResourceWord.Impaired($"its notification {notice.Kind} failed: {notice.Reason}")
             : word;
     }

@@ -9,7 +9,7 @@ internal sealed class CopyHold(string node)
     private Finding? _finding;
 
     /// <value>Says whether the program that is rebuilding the copy still runs. Null: there is none.</value>
-    public Func<bool>? Rebuilder { get; set; }
+    public Func<bool>? Rebuilder { get; private set; }
 
     /// <value>Null: the copy may run.</value>
     public Sentence? Reason => Rebuilder is not null ? $"it is being rebuilt" : _finding?.Reason;
@@ -21,6 +21,8 @@ internal sealed class CopyHold(string node)
 
     /// <value>What has been found, and is not noted in the data yet.</value>
     public Divergence Unnoted => _finding?.Unnoted ?? Divergence.None;
+
+    public void Reserve(Func<bool> rebuilderRuns) => Rebuilder = rebuilderRuns;
 
     public void Release()
     {

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Promotion;
 
 /// <summary>
-/// The state machine of this node's copy of a promotable clone, coordinated or not. The clone and its primary role belong to different
+/// Drives this node's copy of a promotable clone, coordinated or not. The clone and its primary role belong to different
 /// groups, and their calls run one after another. The driver calls from one thread; only <see cref="Status"/> may be read from others.
 /// </summary>
 public sealed class CopyMachine
@@ -18,7 +18,10 @@ public sealed class CopyMachine
     public CopyMachine(ICopyHost host, AttributeSession session)
     {
         _copy = new(host, session);
-        (_clone, _queue, Status, Repairs) = (new(_copy), new(session.Clock), new(_copy), new(_copy));
+        _clone = new(_copy);
+        _queue = new(session.Clock);
+        Status = new(_copy);
+        Repairs = new(_copy);
         if (_copy.IsCoordinated)
             _copy.Watch.Begin();
     }
@@ -42,12 +45,7 @@ public sealed class CopyMachine
         : QueueIfPrimary(() => new RoleControl(role, _copy).Ask(longest, interval, cancellation));
 
     /// <summary>After the session has taken a new status.</summary>
-    public void Follow()
-    {
-        _copy.Calls.Follow();
-        (_copy.Turns as QuorumTurns)?.Follow();
-        _copy.Watch.Follow();
-    }
+    public void Follow() => _copy.Follow();
 
     /// <summary>
     /// A failover waits for the role's stop. Where that needs no action, it must not queue behind a long start of the copy.

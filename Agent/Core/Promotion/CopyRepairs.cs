@@ -66,7 +66,8 @@ public sealed class CopyRepairs
     {
         if (Watch.Hold.Rebuilder is not null && _rebuilder != process)
             return Refuse($"{Name} is already being rebuilt.");
-        (_rebuilder, Watch.Hold.Rebuilder) = (process, () => runs(process));
+        _rebuilder = process;
+        Watch.Hold.Reserve(() => runs(process));
         return new(Ok: true, _copy.State is { Role: CopyRole.Stopped, Wants: CopyAction.None } && !Watch.IsPaused ? "stopped" : "");
     }
 

@@ -8,15 +8,18 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Promotion;
 
 /// <summary>
-/// The state of this node's copy. It changes only here: by an action (<see cref="Act"/>), by a monitor (<see cref="Take"/>), by a kill,
-/// or by one of the events whose names begin with "On".
+/// The state machine of this node's copy, in three parts: what the copy is (<see cref="CopyStage"/>), whether a group answers for its
+/// role (<see cref="RoleTenure"/>), and how sure that role is (<see cref="RoleProof"/>). They change only here: by an action
+/// (<see cref="Act"/>), by a monitor (<see cref="Take"/>), by a kill, or by one of the events whose names begin with "On".
 /// </summary>
 internal sealed class LocalCopy
 {
     private readonly ServerMonitor _monitor;
+    private readonly CopyTurns _turns;
+    private readonly RoleTenure _tenure;
+    private readonly RoleProof _proof;
     private CopyRecord? _record;
     private ulong _since;
-    private bool _isLeavingRole;
 
     public LocalCopy(ICopyHost host, AttributeSession session)
     {
@@ -26,11 +29,11 @@ internal sealed class LocalCopy
         _monitor = new(host, Calls, session);
         _record = host.LoadRecord();
         _since = _record?.Since ?? 0;
-        IsHeld = _record?.Role == CopyRole.Primary;
-        IsInDoubt = _record is null;
+        _tenure = new(isHeld: _record?.Role == CopyRole.Primary);
+        _proof = new(isProven: _record is not null);
         var state = new CopyState(_record?.Role ?? CopyRole.Stopped);
-        Turns = IsCoordinated ? new QuorumTurns(host, Calls, session, state) : new CopyTurns(host, Calls, session, state);
-        Watch = new(host, Turns, session, () => _isLeavingRole);
+        _turns = IsCoordinated ? new QuorumTurns(host, Calls, session, state) : new CopyTurns(host, Calls, session, state);
+        Watch = new(host, _turns, session, () => _tenure.IsLeaving);
     }
 
     public ICopyHost Host { get; }
@@ -39,15 +42,13 @@ internal sealed class LocalCopy
 
     public AgentCalls Calls { get; }
 
-    public CopyTurns Turns { get; }
-
     public CopyWatch Watch { get; }
 
     public OcfResource Clone => Host.Clone;
 
     public Instant Now => Session.Clock.Now;
 
-    public CopyState State => Turns.State;
+    public CopyState State => _turns.State;
 
     /// <value>
     /// A probe makes such OCF agents reset their attributes, so the copy is probed only while its role is in doubt. Any other copy is
@@ -60,13 +61,19 @@ internal sealed class LocalCopy
     public bool IsPrimary => State.Role == CopyRole.Primary;
 
     /// <value>A primary resource has promoted it or found it promoted.</value>
-    public bool IsHeld { get; private set; }
+    public bool IsHeld => _tenure.IsHeld;
 
     /// <value>It may be primary, whatever its state says.</value>
-    public bool IsInDoubt { get; private set; }
+    public bool IsInDoubt => _proof.IsInDoubt;
 
     /// <value>A promotion was killed and may still take effect, until the copy is seen stopped.</value>
-    public bool HasKilledPromotion { get; private set; }
+    public bool HasKilledPromotion => _proof.HasKilledPromotion;
+
+    /// <inheritdoc cref="CopyTurns.LeadsToPromotion"/>
+    public bool AwaitsPromotion => _turns.LeadsToPromotion;
+
+    /// <inheritdoc cref="CopyTurns.FailedNotice"/>
+    public NoticeFailure? FailedNotice => _turns.FailedNotice;
 
     /// <value>While a failed primary restarts: its score before. A score that comes back would clear the group's failures.</value>
     public int? KeptScore { get; private set; }
@@ -99,25 +106,41 @@ internal sealed class LocalCopy
         }
     }
 
-    /// <summary>The group with the primary role has started or monitored the copy, and so answers for a primary.</summary>
-    public void OnRoleClaimed() => IsHeld = IsPrimary;
+    private CopyStage Stage => new(State.Role, State.Failed);
 
-    public void OnRoleReleased() => IsHeld = false;
+    /// <summary>After the session has taken a new status.</summary>
+    public void Follow()
+    {
+        Calls.Follow();
+        (_turns as QuorumTurns)?.Follow();
+        Watch.Follow();
+    }
+
+    /// <summary>The group with the primary role has started or monitored the copy, and so answers for a primary.</summary>
+    public void OnRoleClaimed()
+    {
+        if (IsPrimary)
+            _tenure.Claim();
+        else
+            _tenure.Release();
+    }
+
+    public void OnRoleReleased() => _tenure.Release();
 
     /// <summary>From now on, only a monitor or a kill proves that the copy is not primary.</summary>
-    public void OnRoleDoubted() => IsInDoubt = true;
+    public void OnRoleDoubted() => _proof.Doubt();
 
     public void OnLeavingRole()
     {
         KeptScore = State.Failed ? Score : null;
         DemotedAt = Instant.Past;
-        _isLeavingRole = true;
+        _tenure.BeginLeaving();
     }
 
     public void OnRoleLeft()
     {
         KeptScore = null;
-        _isLeavingRole = false;
+        _tenure.EndLeaving();
     }
 
     public void OnDemotionProven() => DemotedAt = Now;
@@ -127,7 +150,10 @@ internal sealed class LocalCopy
     public void OnRecoveryFailed() => YieldsUntil = Now + CopyTracker.RecoveryDeadline;
 
     /// <summary>A clean shutdown needs room, so the server counts as failed and is killed.</summary>
-    public void OnDiskFull() => Turns.Change(State with { Failed = true });
+    public void OnDiskFull() => Enter(Stage with { Failed = true });
+
+    /// <summary>Replication that works shows that a failed notification has done no harm.</summary>
+    public void OnReplicating() => _turns.FailedNotice = null;
 
     /// <param name="objection">Asked when the turn has come; it can still prevent the action.</param>
     /// <param name="deadline">Unlike the timeout, it also counts the wait for the turn.</param>
@@ -135,20 +161,20 @@ internal sealed class LocalCopy
     public async Routine<ActionResult> Act(CopyAction action, TimeSpan timeout, CancellationToken cancellation,
         Func<Routine<Sentence?>>? objection = null, Instant? deadline = null, Func<Routine>? undo = null)
     {
-        if (await Turns.Begin(action, cancellation) is not { } step)
+        if (await _turns.Begin(action, cancellation) is not { } step)
             return ActionResult.Failed(NoQuorum());
         if (objection is not null && await objection() is { } reason)
         {
-            await Turns.End(step, State.Role, State.Failed, cancellation);
+            await _turns.End(step, State.Role, State.Failed, cancellation);
             return ActionResult.Failed(reason);
         }
 
-        Host.SaveRecord(_record = null);
+        SaveRecord(record: null);
         Watch.Pause();
         if (action == CopyAction.Start)
         {
             _since = MemberSince();
-            Turns.FailedNotice = null;
+            _turns.FailedNotice = null;
         }
 
         var verb = AgentCall.VerbOf(action);
@@ -156,29 +182,29 @@ internal sealed class LocalCopy
         var end = await RunAction(action, new(verb, Shorten(timeout, deadline), step), cancellation);
         if (!end.Ok && undo is not null)
             await undo();
-        HasKilledPromotion |= action == CopyAction.Promote && end.ExitCode is not (>= 0 and < 128);
-        // A start or promotion that fails may have got half way.
-        var role = action switch
-        {
-            CopyAction.Promote => CopyRole.Primary,
-            CopyAction.Stop when end.Ok => CopyRole.Stopped,
-            _ => end.Ok || action == CopyAction.Start ? CopyRole.Secondary : State.Role,
-        };
-        Word = end.Ok ? ResourceWord.Running(role == CopyRole.Primary ? (Sentence)$"running as promoted" : $"running") : end.Word;
-        await Turns.End(step, role, !end.Ok || (action == CopyAction.Demote && IsCoordinated && State.Failed), cancellation);
+        if (action == CopyAction.Promote && WasKilled(end))
+            _proof.OnPromotionKilled();
+        var next = end.Ok ? Stage.AfterSuccess(action, IsCoordinated) : Stage.AfterFailure(action);
+        Word = end.Ok ? RunningAs(next.Role) : end.Word;
+        await _turns.End(step, next.Role, next.Failed, cancellation);
         Watch.Resume();
         Record();
-        return end.Ok ? ActionResult.Done : ActionResult.Failed($"{verb}: {Word.Detail}") with
+        if (end.Ok)
+            return ActionResult.Done;
+        return ActionResult.Failed($"{verb}: {Word.Detail}") with
         {
-            // No OCF agent, or: invalid arguments, not implemented, no permission, not installed, not configured.
-            DidNothing = action == CopyAction.Start
-                && (end.ExitCode is null ? Word.CannotRun : couldNotRun && end.ExitCode is >= 2 and <= 6),
+            DidNothing = action == CopyAction.Start && WasNotAttempted(end, couldNotRun),
             Survivors = end.Survivors,
         };
     }
 
-    public TimeSpan Shorten(TimeSpan timeout, Instant? deadline) => deadline is not { } end ? timeout
-        : new(Math.Min(timeout.Ticks, Math.Max(TimeSpan.TicksPerMillisecond, (end - Now).Ticks)));
+    public TimeSpan Shorten(TimeSpan timeout, Instant? deadline)
+    {
+        if (deadline is not { } end)
+            return timeout;
+        var ticksLeft = Math.Max(TimeSpan.TicksPerMillisecond, (end - Now).Ticks);
+        return new(Math.Min(timeout.Ticks, ticksLeft));
+    }
 
     /// <summary>Ends a server that its OCF agent would refuse to stop. The other copies get their notifications afterwards.</summary>
     /// <returns>False: only the OCF agent can stop it.</returns>
@@ -186,9 +212,8 @@ internal sealed class LocalCopy
     {
         if (Host.Database is not { } database || !await database.Kill())
             return false;
-        IsInDoubt = false;
-        IsHeld = false;
-        HasKilledPromotion = false;
+        _proof.OnSeen(ResourceCondition.Stopped);
+        _tenure.Release();
         Word = ResourceWord.Stopped($"not running");
         MarkStopped();
         return true;
@@ -226,18 +251,31 @@ internal sealed class LocalCopy
         if (cancellation.IsCancellationRequested || !Session.IsOnline)
             return Word;
         _since = since;
-        Take(end, State.Role);
+        Take(end, Stage);
         return Word;
     }
 
     public Sentence NoQuorum() => $"no quorum confirms the attributes of {Clone.Name}";
 
+    private static bool WasKilled(AgentResult end) => end.ExitCode is not (>= 0 and < 128);
+
+    private static ResourceWord RunningAs(CopyRole role) =>
+        ResourceWord.Running(role == CopyRole.Primary ? (Sentence)$"running as promoted" : $"running");
+
+    /// <summary>No OCF agent, or: invalid arguments, not implemented, no permission, not installed, not configured.</summary>
+    private bool WasNotAttempted(AgentResult end, bool couldNotRun) =>
+        end.ExitCode is null ? Word.CannotRun : couldNotRun && end.ExitCode is >= 2 and <= 6;
+
     private async Routine<ResourceWord> Verify(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
-        var before = IsCoordinated ? State.Role : CopyRole.Stopped;
-        IsInDoubt |= !IsCoordinated;
-        Take(await _monitor.Run(new("monitor", longest) { Interval = interval }, State, cancellation), before);
-        _since = before == CopyRole.Stopped ? 0 : _since;
+        // A copy that is not coordinated is judged by this monitor alone.
+        var before = IsCoordinated ? Stage : CopyStage.Stopped;
+        if (!IsCoordinated)
+            _proof.Doubt();
+        var end = await _monitor.Run(new("monitor", longest) { Interval = interval }, State, cancellation);
+        Take(end, before);
+        if (before.Role == CopyRole.Stopped)
+            _since = 0;
         return Word;
     }
 
@@ -245,7 +283,7 @@ internal sealed class LocalCopy
     {
         if (State.Role == CopyRole.Stopped)
             return;
-        Turns.Change(CopyState.Stopped);
+        _turns.Change(CopyState.Stopped);
         Watch.Resume();
         Record();
     }
@@ -265,29 +303,29 @@ internal sealed class LocalCopy
 
     private ulong MemberSince() => Session.Table.Member(Session.Node)?.Since ?? 0;
 
-    /// <param name="before">A copy that has failed keeps this role until its stop.</param>
-    private void Take(AgentResult monitor, CopyRole before)
+    private void Take(AgentResult monitor, CopyStage before)
     {
         Word = monitor.Word;
         MonitoredAt = Now;
-        var (role, failed) = monitor.ExitCode switch
-        {
-            OcfExit.Running or OcfExit.Degraded => (CopyRole.Secondary, false),
-            OcfExit.Promoted or OcfExit.DegradedPromoted => (CopyRole.Primary, before == CopyRole.Secondary && !IsHeld),
-            OcfExit.FailedPromoted => (CopyRole.Primary, true),
-            _ when before == CopyRole.Stopped && (monitor.ExitCode == OcfExit.NotRunning || Word.CannotRun) => (CopyRole.Stopped, false),
-            _ => (before == CopyRole.Stopped ? CopyRole.Secondary : before, true),
-        };
-        IsInDoubt &= Word.Condition == ResourceCondition.Unknown;
-        HasKilledPromotion &= Word.Condition != ResourceCondition.Stopped;
-        Turns.Change(State with { Role = role, Failed = failed });
+        _proof.OnSeen(Word.Condition);
+        Enter(before.AfterMonitor(monitor, IsHeld));
         Record();
     }
 
+    private void Enter(CopyStage stage) => _turns.Change(State with { Role = stage.Role, Failed = stage.Failed });
+
+    /// <summary>The agent's next process takes over a healthy copy whose role is certain, and probes any other.</summary>
     private void Record()
     {
-        if ((IsHealthy && !IsInDoubt ? new CopyRecord(State.Role, _since) : null) is var record && record != _record)
-            Host.SaveRecord(_record = record);
+        var record = IsHealthy && !IsInDoubt ? new CopyRecord(State.Role, _since) : null;
+        if (record != _record)
+            SaveRecord(record);
         Host.Changed();
+    }
+
+    private void SaveRecord(CopyRecord? record)
+    {
+        _record = record;
+        Host.SaveRecord(record);
     }
 }
