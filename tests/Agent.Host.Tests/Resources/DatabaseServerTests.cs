@@ -39,13 +39,13 @@ public sealed class DatabaseServerTests
             Tool.Run("chown", "nobody", folder);
             Run("initdb", "--no-sync", "--locale=C");
             Run("pg_ctl", "start", "-l", folder + "/log", "-o", parameters["start_opts"]);
-            var primary = server.Read()!;
+            var primary = server.Reader.Read()!;
             Assert.Equal((true, 2, 0), (primary.IsPrimary, primary.NeededStandbys, primary.ReadyStandbys));
             Assert.False(server.Processes.AreGone);
 
             Assert.True(server.Processes.End());
             Assert.False(server.ReadControlFile().WasShutDown);
-            var (found, failure) = server.Inspect(TimeSpan.FromMinutes(2));
+            var (found, failure) = server.Replay.Inspect(TimeSpan.FromMinutes(2));
 
             Assert.Null(failure);
             Assert.Equal((primary.Database, "1", false), (found!.Database, found.Position.History, found.IsPrimary));

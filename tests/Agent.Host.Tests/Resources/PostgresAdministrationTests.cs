@@ -21,13 +21,13 @@ public sealed class PostgresAdministrationTests
         AssertWorks("FATAL");
 
         Directory.Delete(server.Files.Folder + "/global", recursive: true);
-        Assert.Equal(ServerCondition.Failed, server.Ask(Patience).Condition);
+        Assert.Equal(ServerCondition.Failed, server.Health.Ask(Patience).Condition);
         server.Processes.End();
-        Assert.Equal(ServerCondition.Failed, server.Ask(Patience).Condition);
+        Assert.Equal(ServerCondition.Failed, server.Health.Ask(Patience).Condition);
 
         void AssertWorks(string complaint)
         {
-            var answer = server.Ask(Patience);
+            var answer = server.Health.Ask(Patience);
             Assert.Equal(ServerCondition.Primary, answer.Condition);
             Assert.Contains(complaint, answer.Complaint, StringComparison.Ordinal);
         }
@@ -42,22 +42,22 @@ public sealed class PostgresAdministrationTests
         Set(site.First, "archive_command = 'trap \"\" QUIT; sleep 600'", "max_connections = 200");
         PgCtl(site.First, "reload");
         site.Query(site.First, "create table orders (n int)");
-        Assert.False(site.First.AbandonArchiving());
+        Assert.False(site.First.Archiver.Abandon());
 
         PgCtl(site.First, "stop", "--no-wait");
-        Until(site.First.AbandonArchiving);
+        Until(site.First.Archiver.Abandon);
         Until(() => site.First.Processes.AreGone);
         var control = site.First.ReadControlFile();
         Assert.True(control.WasShutDown);
-        Assert.InRange(site.Second.Read()!.Position.Offset, control.Reading!.Position.Offset, ulong.MaxValue);
+        Assert.InRange(site.Second.Reader.Read()!.Position.Offset, control.Reading!.Position.Offset, ulong.MaxValue);
 
         Set(site.First, "archive_mode = off");
         PgCtl(site.First, "start");
         // Before 14, such a standby ends at once.
         Until(() => site.Second.Files.Version < 14 ? site.Second.Processes.AreGone
-            : $"{site.Second.Read()?.WriteObstacle}".StartsWith("max_connections is 100 here and 200", StringComparison.Ordinal));
+            : $"{site.Second.Reader.Read()?.WriteObstacle}".StartsWith("max_connections is 100 here and 200", StringComparison.Ordinal));
         site.Second.Processes.End();
-        Assert.Matches("FATAL: .*max_connections = 100", $"{site.Second.Inspect(Patience).Failure}");
+        Assert.Matches("FATAL: .*max_connections = 100", $"{site.Second.Replay.Inspect(Patience).Failure}");
     }
 
     [RootFact]
@@ -81,9 +81,9 @@ public sealed class PostgresAdministrationTests
         var old = new PostgresFiles(rebuild.Swap(DateTimeOffset.UnixEpoch)!);
 
         Assert.Equal((Divergence.Overrun, Divergence.None), (old.Divergence, site.First.Files.Divergence));
-        Assert.Equal("2", site.First.Inspect(Patience).Reading?.Position.History);
+        Assert.Equal("2", site.First.Replay.Inspect(Patience).Reading?.Position.History);
         PgCtl(site.First, "start");
-        Until(() => site.First.Read() is { IsStreaming: true });
+        Until(() => site.First.Reader.Read() is { IsStreaming: true });
         Assert.Equal("301", site.Query(site.First, "select sum(n) from orders"));
     }
 }

@@ -45,7 +45,7 @@ internal sealed class PostgresSite : IDisposable
         Run(Second, "pg_basebackup", "-h", _folder, "-p", "5001", "-D", Second.Settings, "-R", "-c", "fast", "--no-sync");
         Set(Second, "port = 5002");
         PgCtl(Second, "start");
-        Until(() => Second.Read() is { IsStreaming: true });
+        Until(() => Second.Reader.Read() is { IsStreaming: true });
     }
 
     public string Query(PostgresServer server, string query) =>

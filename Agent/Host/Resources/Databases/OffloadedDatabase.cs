@@ -31,9 +31,9 @@ internal static class OffloadedDatabase
 
     private sealed class Postgres(PostgresServer server, RoutineThread thread) : IDiskDatabase
     {
-        public Routine<CopyReading?> Read() => thread.Offload(server.Read);
+        public Routine<CopyReading?> Read() => thread.Offload(() => server.Reader.Read());
 
-        public Routine<ServerAnswer> Ask(TimeSpan longest) => thread.Offload(() => server.Ask(longest));
+        public Routine<ServerAnswer> Ask(TimeSpan longest) => thread.Offload(() => server.Health.Ask(longest));
 
         public IEnumerable<AttributeValue> Endorse(string node) => server.Endorse(node);
 
@@ -43,13 +43,13 @@ internal static class OffloadedDatabase
 
         public Routine<string> LastWords() => thread.Offload(new PostgresLog(server).LastWords);
 
-        public Routine<bool> WaitsOnlyForArchiver() => thread.Offload(server.WaitsOnlyForArchiver);
+        public Routine<bool> WaitsOnlyForArchiver() => thread.Offload(server.Archiver.HoldsUpShutdown);
 
-        public Routine<bool> AbandonArchiving() => thread.Offload(server.AbandonArchiving);
+        public Routine<bool> AbandonArchiving() => thread.Offload(server.Archiver.Abandon);
 
         public Routine<ControlFile> ReadControlFile() => thread.Offload(server.ReadControlFile);
 
-        public Routine<DataInspection> Inspect(TimeSpan longest) => thread.Offload(() => server.Inspect(longest));
+        public Routine<DataInspection> Inspect(TimeSpan longest) => thread.Offload(() => server.Replay.Inspect(longest));
 
         public Routine<bool> HasEnded() => thread.Offload(() => server.Processes.AreGone);
 

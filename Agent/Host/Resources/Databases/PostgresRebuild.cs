@@ -43,7 +43,7 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
     /// pg_rewind tells histories apart by their timelines, so the copy's must be an ancestor of the primary's. It also needs a
     /// clean shutdown, and a log that names every changed page.
     /// </summary>
-    public bool MayRewindTo(CopyReading primary) => server.Files.Divergence == Divergence.Overrun && server.LogsEveryPage
+    public bool MayRewindTo(CopyReading primary) => server.Files.Divergence == Divergence.Overrun && server.ReadControlData().LogsEveryPage
         && server.ReadControlFile() is { WasShutDown: true, Reading: { } own } && own.Database == primary.Database
         && CopyState.Number(own.Position.History) < CopyState.Number(primary.Position.History);
 
@@ -60,7 +60,7 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
         if (!File.Exists(Path.Combine(Fresh, "backup_label")))
             throw new AgentException("pg_rewind has found no fork.");
         MakeStandby();
-        Checked("The replay of the rewound copy", server.CatchUp(Fresh, connection, environment, longestReplay, cancellation));
+        Checked("The replay of the rewound copy", server.Replay.CatchUp(Fresh, connection, environment, longestReplay, cancellation));
     }
 
     private void MakeFreshFolder()

@@ -18,12 +18,6 @@ internal static class OcfAgent
     /// <summary>Where agents keep the state of what they started; the package makes it at boot only.</summary>
     private const string StateFolder = "/run/resource-agents";
 
-    private static readonly Sentence[] Codes =
-    [
-        $"running", $"generic error", $"a parameter is wrong on this node", $"not implemented", $"insufficient permissions", $"not installed", $"misconfigured",
-        $"not running", $"running as promoted", $"failed as promoted",
-    ];
-
     public static IResourceKind Of(OcfResource resource, KindSurroundings around)
     {
         return new ProgramKind(task => Call(resource, around, task), Read)
@@ -48,22 +42,18 @@ internal static class OcfAgent
 
     public static string PathOf(OcfResource resource, string root) => $"{root}/resource.d/{resource.Provider}/{resource.Type}";
 
-    /// <summary>
-    /// 0 and 8 run, 190 and 191 run degraded, 7 does not run; 5 and 2 say that it cannot be asked here. Every other code leaves it open.
-    /// </summary>
     public static ResourceWord Read(ProgramEnd end)
     {
         var code = end.ExitCode ?? -1;
-        var meaning = code is 190 or 191 ? $"running, but degraded" : code >= 0 && code < Codes.Length ? Codes[code] : (Sentence)$"not an OCF exit code";
-        var reason = end.Errors.Split('\n').LastOrDefault(l => l.StartsWith(ReasonPrefix, StringComparison.Ordinal))?[ReasonPrefix.Length..].Trim();
-        var said = reason is not null ? ProgramEnd.Excerpt(reason) : end.Said;
-        Sentence detail = code is 0 || said.Length == 0 ? (Sentence)$"{code} ({meaning})" : $"{code} ({meaning}): {said}";
+        var meaning = MeaningOf(code);
+        var said = ReasonIn(end);
+        Sentence detail = code == OcfExit.Running || said is "" ? (Sentence)$"{code} ({meaning})" : $"{code} ({meaning}): {said}";
         return code switch
         {
-            0 or 8 => ResourceWord.Running(detail),
-            190 or 191 => ResourceWord.Impaired(detail),
-            7 => ResourceWord.Stopped(detail),
-            2 or 5 => ResourceWord.NotInstalled(detail),
+            OcfExit.Running or OcfExit.Promoted => ResourceWord.Running(detail),
+            OcfExit.Degraded or OcfExit.DegradedPromoted => ResourceWord.Impaired(detail),
+            OcfExit.NotRunning => ResourceWord.Stopped(detail),
+            OcfExit.WrongParameter or OcfExit.NotInstalled => ResourceWord.NotInstalled(detail),
             _ => ResourceWord.Unknown(detail),
         };
     }
@@ -77,6 +67,28 @@ internal static class OcfAgent
             _ => Read(end),
         };
         return new(end.Missing ? null : end.ExitCode, word) { Survivors = end.Survivors };
+    }
+
+    private static Sentence MeaningOf(int code) => code switch
+    {
+        OcfExit.Running => $"running",
+        OcfExit.GenericError => $"generic error",
+        OcfExit.WrongParameter => $"a parameter is wrong on this node",
+        OcfExit.NotImplemented => $"not implemented",
+        OcfExit.NoPermission => $"insufficient permissions",
+        OcfExit.NotInstalled => $"not installed",
+        OcfExit.Misconfigured => $"misconfigured",
+        OcfExit.NotRunning => $"not running",
+        OcfExit.Promoted => $"running as promoted",
+        OcfExit.FailedPromoted => $"failed as promoted",
+        OcfExit.Degraded or OcfExit.DegradedPromoted => $"running, but degraded",
+        _ => (Sentence)$"not an OCF exit code",
+    };
+
+    private static string ReasonIn(ProgramEnd end)
+    {
+        var line = end.Errors.Split('\n').LastOrDefault(one => one.StartsWith(ReasonPrefix, StringComparison.Ordinal));
+        return line is null ? end.Said : ProgramEnd.Excerpt(line[ReasonPrefix.Length..].Trim());
     }
 
     private static SortedDictionary<string, string> Describe(OcfResource resource, string root, string node, int nodes, ProgramTask task)
