@@ -26,10 +26,57 @@ soak_databases() { # agent or "all", faults, seed
   rm -rf "$logs"
 }
 
-soak_ledger() { # guide, faults, seed
+soak_ledger() { # guide, draws, seed
   soak_guides "guides/$1.md" --lab "$1"
   "$root/build/ledger/run" "$1" "$@" </dev/null || fail "The lab still runs. To remove it: build/guide down $1"
   "$root/build/guide" down "$1"
+}
+
+# "soak postgresql": its guide with an old and the newest version, in both layouts of the settings.
+soak_postgresql() { # options of "build/guide run"
+  local versions=(13 18) folder version layout
+  is_root || fail "The guides' lab needs root."
+  have micromamba || fail "This needs micromamba, which installs PostgreSQL from conda-forge."
+  install_for_guides
+  [[ " $* " == *" --packages "* ]] || (package --arch "$host_arch")
+  folder=$(mktemp -d)
+  for version in "${versions[@]}"; do install_postgresql "$version" "$folder/extra/$version"; done
+  # Installing Debian's packages takes longest, so all variants start from one copy of the disks.
+  follow_variant "$folder" "${versions[0]}" debian --until 'Install this version' --extra "$folder/extra" "$@"
+  copy_variant_disks save "$folder"
+  for layout in data-directory debian; do
+    for version in "${versions[@]}"; do
+      step "PostgreSQL $version, layout $layout"
+      copy_variant_disks restore "$folder"
+      follow_variant "$folder" "$version" "$layout" --from 'Install this version'
+    done
+  done
+  "$root/build/guide" down variants
+  rm -rf "$folder"
+}
+
+install_postgresql() { # version, folder
+  micromamba create -y -q -p "$2" --relocate-prefix "/opt/lab/extra/$1" --always-copy -c conda-forge "postgresql=$1" patchelf </dev/null
+  # pgsqlms runs psql with another effective user, and the loader then ignores conda's relative path to the libraries.
+  "$2/bin/patchelf" --force-rpath --set-rpath "/opt/lab/extra/$1/lib" "$2/bin/psql"
+}
+
+follow_variant() { # folder, version, layout, options of "build/guide run"
+  "$root/build/guides/postgresql-variant" "$2" "$3" >"$1/guide.md"
+  "$root/build/guide" run "$1/guide.md" --lab variants "${@:4}" </dev/null ||
+    fail "The lab still runs. To remove it: build/guide down variants; rm -r $1"
+}
+
+copy_variant_disks() { # save or restore, folder
+  local hosts=(db1 db2 db3 client) host
+  # Without a cable, no node can fence another, which would switch it on again.
+  for host in "${hosts[@]}"; do "$root/build/guide" unplug variants "$host"; done
+  for host in "${hosts[@]}"; do
+    "$root/build/guide" sh variants "$host" sync -f /
+    "$root/build/guide" off variants "$host"
+    "$root/build/guide" "$1" variants "$host" "$2/$host.disk"
+    "$root/build/guide" on variants "$host"
+  done
 }
 
 install_for_databases() {

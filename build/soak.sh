@@ -31,6 +31,8 @@ The verbs with real agents, peers or guests need root.
   routed            run the tests of routed VIPs with Debian 13's BIRD 3 and FRR 10; "soak tests" ends with this
   databases [AGENT [FAULTS [SEED]]]
                     write to replicated databases during seeded faults (default: all agents)
+  postgresql [OPTION...]
+                    follow the PostgreSQL guide with versions 13 and 18, in both layouts of the settings
   compose           run the commands of docker-compose.yml with Docker, in a guest
   rollouts          kill the portal at each step of a staged rollout, with real agents
   fuzz [MINUTES]    fuzz the importers with AFL++ (default: 10 minutes)
@@ -60,6 +62,7 @@ soak() {
     changes) soak_changes "$@" ;;
     truth) soak_truth "$@" ;;
     databases) soak_databases "$@" ;;
+    postgresql) soak_postgresql "$@" ;;
     compose) soak_compose ;;
     routed) soak_routed ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;

@@ -1,20 +1,25 @@
 """An administrator who knows only what the status prints."""
+import contextlib
+import random
 import re
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from client import Client, Database
 from lab import Lab
 from page import Failure
-
-NODES = ["db1", "db2", "db3"]
+from servers import NODES, Servers
 
 
 class Administrator:
-    def __init__(self, lab: Lab, database: Database):
+    def __init__(self, lab: Lab, database: Database, seed: int):
         self.lab, self.database = lab, database
         self.client = Client(lab.host("client").command, database)
+        self.servers = Servers(lab, database)
+        self.random = random.Random(seed)
+        self.corrections: list[tuple[str, list[str], str]] = []
+        self.promoted_by_hand: set[str] = set()
         self.lost: set[int] = set()
         self.given_up: set[int] = set()
 
@@ -38,16 +43,45 @@ class Administrator:
     def primary(self) -> str | None:
         return next(iter(re.findall(r"db on (\w+): primary", self.status())), None)
 
-    def until(self, what: str, condition: Callable[[], object], seconds: int = 240):
+    def primary_first(self) -> list[str]:
+        primary = self.until("there is a primary", self.primary)
+        return sorted(NODES, key=primary.__ne__)
+
+    def within(self, seconds: int, condition: Callable[[], object]):
         deadline = time.monotonic() + seconds
-        while not (result := condition()):
-            if time.monotonic() > deadline:
-                raise Failure(f"Not within {seconds} s: {what}\n{self.status()}")
+        while not (result := condition()) and time.monotonic() < deadline:
             time.sleep(1)
         return result
 
+    def until(self, what: str, condition: Callable[[], object], seconds: int = 240):
+        if result := self.within(seconds, condition):
+            return result
+        raise Failure(f"Not within {seconds} s: {what}\n{self.status()}")
+
+    def shows(self, pattern: str) -> bool:
+        return bool(re.search(pattern, self.status()))
+
     def sees(self, pattern: str) -> None:
-        self.until(f"the status shows {pattern}", lambda: re.search(pattern, self.status()), 90)
+        self.until(f"the status shows {pattern}", lambda: self.shows(pattern), 90)
+
+    def insist(self, node: str, line: str) -> None:
+        self.until(f"{node} runs {line}", lambda: self.lab.host(node).on() or self.run(node, line).returncode == 0)
+
+    @contextlib.contextmanager
+    def correcting(self, nodes: list[str], line: str, named: str = "") -> Iterator[None]:
+        """Runs the line after the block. In an outage it runs earlier, if the status shows the pattern."""
+        correction = (named, nodes, line)
+        self.corrections.append(correction)
+        yield
+        self.corrections.remove(correction)
+        for node in nodes:
+            self.insist(node, line)
+
+    def restart(self, node: str) -> None:
+        with self.servers.may_stop(node):
+            self.run(node, "clusterportal-agent standby --no-wait --yes")
+            self.within(60, lambda: node not in self.servers.running)
+        self.insist(node, "clusterportal-agent online --no-wait")
 
     def writes(self, count: int = 20) -> Callable[[], bool]:
         goal = len(self.client.acknowledged) + count
@@ -56,19 +90,52 @@ class Administrator:
     def await_writes(self, count: int = 20) -> None:
         self.until("writes succeed", self.writes(count))
 
-    def follow_remedies(self) -> str:
-        """Never accept-copy, which gives rows up."""
-        status = self.status()
+    def reads_remedy(self) -> bool:
+        """Whether the status calls the situation critical, and says what to do. Without a quorum, any node may say so."""
+        status = self.status() or "".join(self.run(node, "clusterportal-agent status").stdout for node in NODES)
+        found = re.findall(r"^problem +(critical.*)\nremedy +(.*)", status, re.M)
+        for problem, remedy in found:
+            print(f"    {problem} {remedy}")
+        return bool(found)
+
+    def give_up_stray_copy(self, status: str) -> None:
+        """The only use of accept-copy: the cluster cannot know that nobody wrote to a copy promoted by hand. It must cost no row."""
+        for stray in self.promoted_by_hand:
+            offers = re.findall(rf"(db\d) warns: no-current-copy .* only on {stray}\. This copy ends at offset (\d+)", status)
+            if f"db on {stray}: needs rebuild" in status and len(dict(offers)) == len(NODES) - 1:
+                node, _ = max(offers, key=lambda offer: int(offer[1]))
+                print(f"    {time.strftime('%T')} accept-copy: {self.run(node, 'clusterportal-agent accept-copy db').stdout.strip()}")
+
+    def follow_remedies(self, status: str) -> None:
+        self.give_up_stray_copy(status)
+        for named, nodes, line in self.corrections:
+            if named and re.search(named, status):
+                print(f"    {time.strftime('%T')} the status names {named}")
+                for node in nodes:
+                    self.run(node, line)
+        for node in re.findall(r"(db\d) warns: .*then run standby and online", status):
+            print(f"    {time.strftime('%T')} the status asks for a restart of {node}")
+            self.restart(node)
         remedy = r"^problem +((?:warning|critical).*)\nremedy .*(clusterportal-agent (?:rebuild|cleanup) \w+)"
         for problem, command in re.findall(remedy, status, re.M):
-            result = self.run(re.search(r"db\d", problem)[0], command)
-            print(f"    {problem}\n    {command}: exit status {result.returncode}: {' '.join(result.stdout.split())}")
-        return status
+            node = next(iter(re.findall(r"db\d", problem)), NODES[0])
+            result = self.run(node, command)
+            print(f"    {time.strftime('%T')} {problem}\n    {command}: exit status {result.returncode}: {' '.join(result.stdout.split())}")
+            if f"db on {node} is replicating" in result.stdout:
+                self.promoted_by_hand.discard(node)
+            for old in re.findall(r"The old data is in (\S+)\. Delete it", result.stdout):
+                self.run(node, f"rm -r {old}")
 
     def recover(self, fully: bool = True) -> None:
-        writes = self.writes()
-        self.until("service returns", lambda: (self.follow_remedies().count(", replicating\n") == 2 or not fully) and writes())
-        self.await_writes()
+        def has_recovered() -> bool:
+            has_written = self.within(2, self.writes(5))
+            if has_written and not fully:
+                return True
+            status = self.status()
+            self.follow_remedies(status)
+            return has_written and status.count(", replicating\n") == 2
+
+        self.until("service returns", has_recovered)
 
     def check_ledger(self) -> int:
         """Returns how many rows are newly missing, if the guide allows that."""

@@ -38,7 +38,7 @@ class Client(threading.Thread):
         self.two_primaries: list[str] = []
         self.stray_until: dict[str, float] = {}
         self.done = threading.Event()
-        self.number = max(self.rows() or {0})
+        self.number = int(time.time() * 10) % 2_000_000_000  # above the rows of earlier runs, and within an SQL int
 
     def watch_primaries(self) -> None:
         """The first is asked again after the second, so that a quick switchover does not count."""

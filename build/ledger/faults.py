@@ -3,21 +3,35 @@ import contextlib
 import time
 from collections.abc import Iterator
 
-from administrator import NODES, Administrator
-from page import Failure
+from administrator import Administrator
+from servers import NODES
 
 
-def lasting(line: str, end: str = "true"):
+def lasting(line: str, end: str = "true", named: str = ""):
     @contextlib.contextmanager
     def fault(admin: Administrator, node: str) -> Iterator[bool]:
-        has_hit = admin.run(node, line.format(**vars(admin.database))).returncode == 0
-        yield has_hit
-        admin.lab.host(node).on()
-        admin.until(f"{node} runs {end}", lambda: admin.lab.host(node).on() or admin.run(node, end).returncode == 0)
+        with admin.correcting([node], end, named):
+            yield admin.run(node, line.format(**vars(admin.database))).returncode == 0
 
     return fault
 
 
+def stopping(fault, takes_vote: bool = False):
+    """Marks a fault for which its node's server may stop."""
+    @contextlib.contextmanager
+    def marked(admin: Administrator, node: str) -> Iterator[bool]:
+        with admin.servers.may_stop(node, takes_vote=takes_vote), fault(admin, node) as has_hit:
+            yield has_hit
+
+    return marked
+
+
+def silencing(fault):
+    """Marks a fault that also takes its node's vote."""
+    return stopping(fault, takes_vote=True)
+
+
+@silencing
 @contextlib.contextmanager
 def power_loss(admin: Administrator, node: str) -> Iterator[bool]:
     was_on = admin.lab.host(node).group.runs()
@@ -32,14 +46,36 @@ def blackout(admin: Administrator, node: str) -> Iterator[bool]:
         yield any([stack.enter_context(power_loss(admin, one)) for one in sorted(NODES, key=node.__ne__)])
 
 
+def shut_down(admin: Administrator, node: str) -> bool:
+    if admin.run(node, "systemd-run --on-active=0 --timer-property=AccuracySec=1ms systemctl poweroff").returncode:
+        return False
+    admin.within(100, lambda: not admin.lab.host(node).group.runs())  # fencing may have switched it on again
+    return True
+
+
+@silencing
 @contextlib.contextmanager
 def shutdown(admin: Administrator, node: str) -> Iterator[bool]:
-    host = admin.lab.host(node)
-    if has_hit := admin.run(node, "systemd-run --on-active=0 systemctl poweroff").returncode == 0:
-        with contextlib.suppress(Failure):  # fencing may have switched it on again
-            admin.until(f"{node} shuts down", lambda: not host.group.runs(), 100)
-    yield has_hit
-    host.on()
+    yield shut_down(admin, node)
+    admin.lab.host(node).on()
+
+
+@contextlib.contextmanager
+def site_shutdown(admin: Administrator, _: str) -> Iterator[bool]:
+    down = admin.random.sample(NODES, len(NODES))
+    up = admin.random.sample(NODES, len(NODES))
+    print(f"    down: {', '.join(down)}; up: {', '.join(up)}")
+    with admin.servers.may_stop(*NODES):
+        yield any([shut_down(admin, node) for node in down])
+    for node in up:
+        time.sleep(admin.random.uniform(0, 10))
+        admin.lab.host(node).on()
+
+
+@contextlib.contextmanager
+def move(admin: Administrator, node: str) -> Iterator[bool]:
+    with admin.servers.may_stop(*NODES, only_primaries=True), admin.correcting([node], "clusterportal-agent release database"):
+        yield admin.run(node, f"clusterportal-agent move --no-wait database {node} --yes").returncode == 0
 
 
 def dropping(table: str, *matches: str):
@@ -48,46 +84,12 @@ def dropping(table: str, *matches: str):
     return lasting(f"nft 'table ip {table} {{{{ {chains}}}}}'", f"nft 'add table {table}; delete table {table}'")
 
 
-crash = lasting("kill -KILL $(head -n 1 {pid_file})")
-hang = lasting("server=$(head -n 1 {pid_file}); kill -STOP $server $(cat /proc/$server/task/$server/children)")
-standby = lasting("clusterportal-agent standby --no-wait", "clusterportal-agent online")
+crash = stopping(lasting("kill -KILL $(head -n 1 {pid_file})"))
+hang = stopping(lasting("server=$(head -n 1 {pid_file}); kill -STOP $server $(cat /proc/$server/task/$server/children)"))
+standby = stopping(lasting("clusterportal-agent standby --no-wait --yes", "clusterportal-agent online"))
 blocked_replication = dropping("replication", "ip saddr 192.0.2.0/24 ip daddr 192.0.2.0/24 tcp sport {port}")
-full_disk = lasting("fallocate -l $(($(df -B1 --output=avail / | tail -n 1) - 1000000)) /filler && ! cat /dev/zero >>/filler",
-                    "rm -f /filler")
-
-SETTINGS = "/etc/postgresql/15/main/conf.d"
-
-
-def sql(*statements: str) -> str:
-    return "runuser -u postgres -- env -C / psql -qAt" + "".join(f' -c "{statement}"' for statement in statements)
-
-
-mistyped_setting = lasting(f"echo 'work_men = 8MB' >{SETTINGS}/typo.conf", f"rm -f {SETTINGS}/typo.conf")
-paused_replay = lasting(sql("select pg_wal_replay_pause()"), sql("select pg_wal_replay_resume()") + " || true")
-# The loop also takes each connection that becomes free later.
-no_free_connection = lasting("systemd-run --collect --unit leak --uid postgres sh -c "
-                             "'while sleep 0.1; do /usr/lib/postgresql/15/bin/psql -c \"\\! sleep 600\" & done'",
-                             "systemctl stop leak || true")
-# It needs the archive_command that a story sets up.
-hung_archive = lasting(f"test -e {SETTINGS}/archive.conf && touch /run/archive-hangs", "rm -f /run/archive-hangs")
-
-
-@contextlib.contextmanager
-def stray_promotion(admin: Administrator, node: str) -> Iterator[bool]:
-    """This fault is itself a second primary. The cluster gets 15 s to end it."""
-    address = f"192.0.2.{11 + NODES.index(node)}"
-    admin.client.stray_until[address] = time.monotonic() + 15
-    has_hit = admin.run(node, sql("select pg_promote(false)")).returncode == 0
-    if not has_hit:
-        del admin.client.stray_until[address]
-    yield has_hit
-
-
-@contextlib.contextmanager
-def site_shutdown(admin: Administrator, node: str) -> Iterator[bool]:
-    with contextlib.ExitStack() as stack:
-        yield any([stack.enter_context(shutdown(admin, one)) for one in sorted(NODES, key=node.__ne__)])
-
+full_disk = stopping(lasting("fallocate -l $(($(df -B1 --output=avail / | tail -n 1) - 1000000)) /filler && ! cat /dev/zero >>/filler",
+                             "rm -f /filler"))
 
 FAULTS = {
     "power loss": power_loss,
@@ -98,14 +100,7 @@ FAULTS = {
     "standby": standby,
     "blocked replication": blocked_replication,
     "full disk": full_disk,
-    "partition": dropping("partition", 'iifname "eth*"', 'oifname "eth*"'),
-    "killed agent": lasting("systemctl kill --kill-whom=main --signal=KILL clusterportal-agent"),
-    "move": lasting("clusterportal-agent move --no-wait database $(hostname)"),
-}
-POSTGRESQL_FAULTS = {
-    "mistyped setting": mistyped_setting,
-    "paused replay": paused_replay,
-    "stray promotion": stray_promotion,
-    "no free connection": no_free_connection,
-    "hung archive": hung_archive,
+    "partition": silencing(dropping("partition", 'iifname "eth*"', 'oifname "eth*"')),
+    "killed agent": silencing(lasting("systemctl kill --kill-whom=main --signal=KILL clusterportal-agent")),
+    "move": move,
 }

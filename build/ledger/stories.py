@@ -3,10 +3,11 @@ import contextlib
 import time
 from collections.abc import Iterator
 
-from administrator import NODES, Administrator
-from faults import (SETTINGS, blackout, blocked_replication, crash, full_disk, hang, hung_archive, mistyped_setting, no_free_connection,
-                    power_loss, shutdown, sql, standby, stray_promotion)
+from administrator import Administrator
+from faults import blackout, blocked_replication, crash, full_disk, hang, power_loss, shutdown, standby
+from mistakes import SETTINGS, hung_archive, mistyped_setting, no_free_connection, sql, stray_promotion
 from page import Failure
+from servers import NODES
 
 
 def primary_loses_power(admin: Administrator, primary: str, *_: str) -> None:
@@ -148,8 +149,7 @@ def no_server_stops(admin: Administrator) -> Iterator[None]:
 
 
 def restart(admin: Administrator, node: str) -> None:
-    with standby(admin, node):
-        admin.sees(f"db on {node}: stopped")
+    admin.restart(node)
     admin.sees(f"db on {node}: .*, replicating")
 
 
@@ -200,11 +200,17 @@ def standby_is_promoted_by_mistake(admin: Administrator, primary: str, first: st
     admin.sees(f"{second} warns.*has diverged")
 
 
+def rebuilt_copy_cannot_start(admin: Administrator, _: str, first: str, __: str) -> None:
+    with stray_promotion(admin, first):
+        admin.sees(f"db on {first}: needs rebuild")
+    admin.must(first, f"echo 'max_connections = 20' >{SETTINGS}/low.conf")
+    with admin.correcting([first], f"rm {SETTINGS}/low.conf"):
+        said = admin.run(first, "timeout 60 clusterportal-agent rebuild db").stdout
+    if "max_connections = 20" not in said:
+        raise Failure(f"rebuild does not say why the new copy fails: {said}")
+
+
 def archive_hangs_during_a_move(admin: Administrator, primary: str, first: str, second: str) -> None:
-    settings = "archive_mode = on\narchive_command = 'while test -e /run/archive-hangs; do sleep 1; done'"
-    for node in NODES:
-        admin.must(node, f'echo "{settings}" >{SETTINGS}/archive.conf')
-    restart(admin, first)
     began = time.monotonic()
     move(admin, first)
     admin.recover()
@@ -233,5 +239,6 @@ STORIES = {
     "redis": [*COMMON, redis_cannot_save],
     "postgresql": [*COMMON, crash_during_a_query, disk_fills_up, last_standby_leaves, primary_diverges,
                    old_image_of_the_primary_is_restored, rebuild_is_refused, setting_is_mistyped, connections_run_out,
-                   limit_is_raised_on_the_primary_alone, standby_is_promoted_by_mistake, archive_hangs_during_a_move],
+                   limit_is_raised_on_the_primary_alone, standby_is_promoted_by_mistake, rebuilt_copy_cannot_start,
+                   archive_hangs_during_a_move],
 }
