@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Shared.Status;
 
@@ -10,11 +11,19 @@ public static class Commits
     public static Sentence? WouldStop(ClusterView view, string clone, Func<string, bool> stays)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var current = view.Reports.SelectMany(report => report.Copies ?? [], (report, copy) => (report.Node, Copy: copy))
-            .Where(one => one.Copy.Resource == clone && (one.Copy.Primary || one.Copy.Replicating == true)).ToList();
-        return current.Max(one => one.Copy.NeededStandbys) is { } needed && current.Count > needed
-            && current.Count(one => stays(one.Node)) <= needed
-            ? (Sentence)$"Writes to {clone} stop, because too few replicating standbys are left to confirm a commit."
-            : null;
+        var running = view.Reports.SelectMany(report => report.Copies ?? [], (report, copy) => (report.Node, Copy: copy))
+            .Where(one => one.Copy.Resource == clone).ToList();
+        var counted = running.FindAll(one => one.Copy.Primary || one.Copy.Replicating == true);
+        if (counted.Max(one => one.Copy.NeededStandbys) is not { } needed)
+            return null;
+
+        // A primary that commits with too few replicating standbys depends on those that receive its log without replaying it.
+        var commitsNow = !view.Reports.Any(report => WarningDescriptors.Names(report.Warnings, NodeWarning.CannotCommit, clone));
+        if (counted.Count <= needed && commitsNow)
+            counted = running;
+
+        if (counted.Count <= needed || counted.Count(one => stays(one.Node)) > needed)
+            return null;
+        return $"Writes to {clone} stop, because too few replicating standbys are left to confirm a commit.";
     }
 }

@@ -25,6 +25,7 @@ internal sealed class CopyElection(LocalCopy copy)
     public async Routine<Sentence?> Elect()
     {
         var (session, clone, round) = (copy.Session, copy.Clone.Name, copy.Watch.Copies.Round);
+        await MonitorIfNoticeFailed();
         var objection = await Objection(round);
         if (objection is not null || copy.Host.Database is not { } database)
             return objection;
@@ -54,6 +55,16 @@ internal sealed class CopyElection(LocalCopy copy)
             return;
         var writes = before.Copies.Withdraw(copy.Session.Node, before.Reading);
         await copy.Session.Store(writes.TakeWhile(_ => copy.Watch.Copies.Round == before.Copies.Round));
+    }
+
+    /// <summary>A fault since the last monitor, such as a mistyped file, would fail the promotion too, and so end the server.</summary>
+    private async Routine MonitorIfNoticeFailed()
+    {
+        if (copy.Host.Database is null || !copy.IsHealthy || copy.FailedNotice is null)
+            return;
+        var timeout = TimeSpan.FromMilliseconds(copy.Clone.MonitorTimeoutMs);
+        var interval = TimeSpan.FromMilliseconds(Math.Max(1, copy.Clone.MonitorIntervalMs));
+        await copy.Monitor(timeout, interval, CancellationToken.None);
     }
 
     private async Routine<Sentence?> Objection(ulong? round)

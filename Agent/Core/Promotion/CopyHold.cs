@@ -22,6 +22,8 @@ internal sealed class CopyHold(string node)
     /// <value>What has been found, and is not noted in the data yet.</value>
     public Divergence Unnoted => _finding?.Unnoted ?? Divergence.None;
 
+    public static Sentence DiskIsFull(string folder) => $"the disk of {folder} is full";
+
     public void Reserve(Func<bool> rebuilderRuns) => Rebuilder = rebuilderRuns;
 
     public void Release()
@@ -37,7 +39,7 @@ internal sealed class CopyHold(string node)
         if (files.Stamp is null)
             _finding = new($"{files.Folder} holds no database", Stamp: null);
         else if (files.FullFolder is { } full)
-            _finding = new($"the disk of {full} is full", files.Stamp) { IsDiskFull = true };
+            _finding = new(DiskIsFull(full), files.Stamp) { IsDiskFull = true };
         else
             _finding = Judge(files, copies, reading);
     }
@@ -65,6 +67,8 @@ internal sealed class CopyHold(string node)
             return diverged;
         return copies.FaultOf(node, reading) switch
         {
+            CopyFault.OtherDatabase when primary == node =>
+                new($"it is not the database that this node had as primary", files.Stamp, reading),
             CopyFault.OtherDatabase => new($"it is not a copy of the database on {primary}", files.Stamp, reading),
             CopyFault.LogRemoved => new($"it needs WAL that {primary} has already removed", files.Stamp, reading),
             // Until a promotion has succeeded it can be withdrawn, and then nothing has diverged from it.

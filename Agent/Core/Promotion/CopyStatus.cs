@@ -47,6 +47,10 @@ public sealed class CopyStatus
         { Phase: CopyPhase.Primary, Reading.WriteObstacle: { } obstacle } =>
             NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {obstacle}"),
         { Reading.WriteObstacle: { } obstacle } => NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it cannot take over: {obstacle}"),
+        { Phase: CopyPhase.Primary, FullFolder: { } folder } =>
+            NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: {CopyHold.DiskIsFull(folder)}"),
+        { IsUnwell: true, Phase: CopyPhase.Behind, FullFolder: { } folder } =>
+            NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: {CopyHold.DiskIsFull(folder)}"),
         { IsUnwell: true, Phase: CopyPhase.Behind, ReplayStandsStill: true } =>
             NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: its replay is paused, or waits for a query"),
         { IsUnwell: true, Phase: CopyPhase.Primary, Reading: { } primary } => NodeWarning.Of(NodeWarning.CannotCommit,
@@ -90,9 +94,11 @@ public sealed class CopyStatus
     private string NoCurrentCopy(Sentence why, LogPosition end) =>
         NodeWarning.Of(NodeWarning.NoCurrentCopy, $"{Name}: {why}. This copy ends at offset {end.Offset} of history {end.History}");
 
-    /// <summary>Null: some copy can be promoted.</summary>
+    /// <summary>Null: some copy can be promoted, or accepting this one would not help.</summary>
     private Sentence? Deadlock()
     {
+        if (_copy.PromotionObstacle is not null)
+            return null;
         var (copies, table) = (Watch.Copies, _copy.Session.Table);
         var anyCan = table.Members.Select(member => member.Node).Where(node => CopyState.In(table, Name, node).Role != CopyRole.Stopped)
             .Any(node => CopyRatings.Of(copies, node, CopyPhase.Comparable, CopyAttributes.ScoreIn(table, Name, node), round: null,

@@ -25,6 +25,9 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     /// <value>The latest one while the server runs.</value>
     public CopyReading? Reading { get; private set; }
 
+    /// <value>The folder of the data whose disk was full at the last look, if any.</value>
+    public string? FullFolder { get; private set; }
+
     public CopyPhase Phase => _tracker.Facts.Phase;
 
     public bool IsLate => _tracker.IsLate;
@@ -134,6 +137,7 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
             return;
         var before = (IsLate, Hold.Reason is null, Reading?.WriteObstacle);
         Reading = reading;
+        FullFolder = files?.FullFolder;
         TrackStandstill();
         if (files is not null)
             Hold.Review(files, copies, reading);

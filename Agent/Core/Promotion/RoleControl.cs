@@ -54,7 +54,7 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         if (copy.IsHeld && interval > TimeSpan.Zero && await FullFolder() is { } full)
         {
             copy.OnDiskFull();
-            return ResourceWord.Unknown($"the disk of {full} is full") with { Unreachable = true };
+            return ResourceWord.Unknown(CopyHold.DiskIsFull(full)) with { Unreachable = true };
         }
 
         // The server itself works, so it is demoted and keeps its data.

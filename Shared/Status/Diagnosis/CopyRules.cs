@@ -16,11 +16,33 @@ internal static class CopyRules
             || (found is PrimaryResource && CopyView.On(view, report).Any(copy => copy.Resource == clone
                 && (copy.State == "behind" || (copy.State == "stopped" && report.Membership.Standby)))));
 
+    /// <summary>Such a copy has no score. The problem of its own group says why it does not run.</summary>
+    public static bool IsRoleOfStoppedCopy(ClusterView view, NodeReport report, GroupView group, string resource) =>
+        group.Declared.Resources.FirstOrDefault(r => r.Name == resource) is PrimaryResource role
+        && GroupOf(view, role.Of) is { IsWanted: true } clones
+        && !report.Runs(clones.Name);
+
+    /// <summary>The keys of the problems that say why copies which the group could promote do not run.</summary>
+    public static IEnumerable<string> StoppedCopies(ClusterView view, GroupView group)
+    {
+        foreach (var role in group.Declared.Resources.OfType<PrimaryResource>())
+        {
+            if (GroupOf(view, role.Of) is not { } clones)
+                continue;
+            yield return ClusterProblem.KeyOf(ProblemCode.CloneIncomplete, clones.Name);
+            if (clones.Unfit.Any(candidate => candidate.Reason == ExclusionReason.Failed))
+                yield return ClusterProblem.KeyOf(ProblemCode.GroupFailed, clones.Name);
+            foreach (var candidate in clones.Unfit.Where(candidate => candidate.Condition is not null))
+                yield return ClusterProblem.KeyOf(ProblemCode.ConditionFailed, clones.Name + "/" + candidate.Condition);
+        }
+    }
+
     /// <summary>The resource is the role of a copy that is starting, or that waits for a primary to score it.</summary>
     public static bool IsJoining(ClusterView view, NodeReport report, GroupView group, string? resource) =>
         group.Declared.Resources.FirstOrDefault(r => r.Name == resource) is PrimaryResource role
         && CopyView.On(view, report).FirstOrDefault(copy => copy.Resource == role.Of) switch
         {
+            { State: "replicating", Running.Score: >= 0 } => false, // it has its score, so something else rules it out
             { State: "starting" or "replicating" } => true,
             { State: "stopped" } => IsToStart(view, report, role.Of),
             { Running.Replicating: false } => group.Reports.Any(other => other.Report.State == GroupState.Starting),
@@ -35,7 +57,14 @@ internal static class CopyRules
         failed.State is GroupState.Failed or GroupState.Stopped or GroupState.Stopping
         && group.Declared.Resources.FirstOrDefault(r => r.Name == failed.FailedResource) is { } found && CloneOf(found) is not null
         && found.OnFail is not (FailureAction.Stop or FailureAction.Fence) && !group.AwaitsElection(report.Node, found.Name)
-        && report.Conditions.Any(c => c is { Kind: ConditionReport.HostKind, State: ConditionState.Failing } && c.Name == found.Name);
+        && Holds(report, found.Name).Any();
+
+    /// <summary>The node keeps the failed copy stopped. That hold is the problem, and the failure ends with it.</summary>
+    public static bool EndsWithHold(NodeReport report, GroupView group, GroupReport failed) => ClearsItself(report, group, failed)
+        && Holds(report, CloneOf(group.Declared.Resources.First(r => r.Name == failed.FailedResource))).Any();
+
+    public static bool HasFullDisk(NodeReport report, string clone) =>
+        Holds(report, clone).Any(hold => KeyedText.Of(hold.Detail)?.Key == "database.disk-full");
 
     /// <summary>The keys of the warnings about the copies that the group runs or promotes.</summary>
     public static IEnumerable<string> KeysOf(GroupView group, string node) =>
@@ -47,20 +76,33 @@ internal static class CopyRules
 
     /// <summary>The remedy for a group that is down because no copy is known to be current; null: that is not the cause.</summary>
     public static Sentence? RemedyFor(ClusterView view, GroupView group) =>
-        view.Reports.SelectMany(report => report.Warnings).FirstOrDefault(warning => group.Declared.Resources.OfType<PrimaryResource>()
-            .Any(role => WarningDescriptors.Names([warning], NodeWarning.NoCurrentCopy, role.Of))) is { } found
-            ? WarningDescriptors.RemedyOf(found, view.Status.Topology)
-            : null;
+        group.Declared.Resources.Select(CloneOf).OfType<string>().SelectMany(clone => Choices(view, clone)).FirstOrDefault();
 
-    /// <summary>The warning whose remedy applies to this one. A rebuild needs a primary, so the choice of one comes first.</summary>
-    public static string FirstToMend(ClusterView view, string warning)
+    /// <summary>Names <c>rebuild</c> only where that command would not refuse.</summary>
+    public static Sentence RemedyOfHeldCopy(ClusterView view, string warning)
     {
-        if (NodeWarning.CodeOf(warning) != NodeWarning.CopyNeedsRebuild)
-            return warning;
+        if (warning.EndsWith(": it is being rebuilt", StringComparison.Ordinal))
+            return ProblemRemedies.Wait;
         var clone = WarningDescriptors.Of(warning).ItemOf(warning) ?? "";
-        return view.Reports.SelectMany(report => report.Warnings)
-            .FirstOrDefault(other => WarningDescriptors.Names([other], NodeWarning.NoCurrentCopy, clone), warning);
+        if (Choices(view, clone).FirstOrDefault() is { } choice)
+            return choice;
+        var hasPrimary = view.Reports.SelectMany(report => report.Copies ?? []).Any(copy => copy.Resource == clone && copy.Primary);
+        if (hasPrimary || GroupOf(view, clone) is null)
+            return WarningDescriptors.RemedyOf(warning, view.Status.Topology);
+        return $"A rebuild needs a primary, and {clone} has none. Start the other copies, and wait for their comparison. "
+            + $"If no node has the data, restore a backup on one.";
     }
+
+    /// <summary>The remedies of the nodes that ask an operator to choose the next primary.</summary>
+    private static IEnumerable<Sentence> Choices(ClusterView view, string clone) => view.Reports.SelectMany(report => report.Warnings)
+        .Where(warning => WarningDescriptors.Names([warning], NodeWarning.NoCurrentCopy, clone))
+        .Select(warning => WarningDescriptors.RemedyOf(warning, view.Status.Topology));
+
+    private static IEnumerable<ConditionReport> Holds(NodeReport report, string? clone) =>
+        report.Conditions.Where(c => c is { Kind: ConditionReport.HostKind, State: ConditionState.Failing } && c.Name == clone);
+
+    private static GroupView? GroupOf(ClusterView view, string clone) =>
+        view.Groups.FirstOrDefault(group => group.Declared.Resources.Any(r => r is OcfResource { Coordinated: true } && r.Name == clone));
 
     private static bool IsToStart(ClusterView view, NodeReport report, string clone) =>
         view.Groups.FirstOrDefault(group => group.Declared.Resources.Any(r => r.Name == clone)) is { IsWanted: true, Plan: { } plan }

@@ -30,7 +30,7 @@ internal static class GroupRules
             var outage = OutageRules.Of(view, group, faults);
             Finding?[] others = group.IsWanted && !group.Enabled.IsActiveActive()
                 && outage is null or { Code: ProblemCode.AddressNowhere }
-                ? [Incomplete(group, faults), NoStandby(group, faults), Pinned(view, group)] : [];
+                ? [Incomplete(group, faults), NoStandby(view, group, faults), Pinned(view, group)] : [];
             var twice = Handovers.OfOverlap(view, group, Twice(view, group));
             foreach (var finding in faults.Append(twice).Append(outage).Concat(others).OfType<Finding>())
                 yield return finding;
@@ -52,6 +52,7 @@ internal static class GroupRules
         ClusterView view, GroupView group, IEnumerable<(NodeReport Report, ConditionReport Condition)> failing) =>
         from alike in failing.Where(found => !@group.AwaitsElection(found.Report.Node, found.Condition.Name))
             .Where(found => !CopyRules.Explains(view, found.Report, @group, found.Condition.Name))
+            .Where(found => !CopyRules.IsRoleOfStoppedCopy(view, found.Report, @group, found.Condition.Name))
             .GroupBy(found => found.Condition.Name, StringComparer.Ordinal)
         let nodes = alike.Select(f => f.Report.Node).ToList()
         let hasYielded = alike.Any(f => f.Condition.Kind == ConditionReport.ServedKind)
@@ -70,10 +71,16 @@ internal static class GroupRules
             Data = [("group", @group.Name), ("condition", alike.Key)],
         };
 
-    private static Sentence FixCondition(ClusterView view, GroupView group, IEnumerable<(NodeReport Report, string Name)> failing) =>
-        failing.Where(f => !CopyRules.IsJoining(view, f.Report, group, f.Name)).Select(f => f.Report.Node).ToList() is [_, ..] nodes
-            ? ProblemRemedies.FixCondition(Names(nodes))
-            : ProblemRemedies.Wait;
+    private static Sentence FixCondition(ClusterView view, GroupView group, IEnumerable<(NodeReport Report, string Name)> failing)
+    {
+        var lasting = failing.Where(f => !CopyRules.IsJoining(view, f.Report, group, f.Name)).ToList();
+        if (lasting.Count == 0)
+            return ProblemRemedies.Wait;
+        var nodes = Names(lasting.Select(f => f.Report.Node));
+        if (lasting.TrueForAll(f => CopyRules.HasFullDisk(f.Report, f.Name)))
+            return $"Free some space on that disk of {nodes}. The cluster then tries the copy again.";
+        return ProblemRemedies.FixCondition(nodes);
+    }
 
     /// <summary>A node on probation can be used, so its earlier failure is only worth knowing.</summary>
     private static IEnumerable<Finding> Undelivered(
@@ -106,7 +113,8 @@ internal static class GroupRules
     private static IEnumerable<Finding> Failed(ClusterView view, GroupView group, HashSet<string> deciding)
     {
         var failed = group.Reports.Where(r => deciding.Contains(r.Node) && r.Report.State != GroupState.Blocked)
-            .Where(r => r.Report.HasFailed() && !CopyRules.Explains(view, view.ReportOf(r.Node), group, r.Report.FailedResource)).ToList();
+            .Where(r => r.Report.HasFailed() && !CopyRules.Explains(view, view.ReportOf(r.Node), group, r.Report.FailedResource))
+            .Where(r => !CopyRules.EndsWithHold(view.ReportOf(r.Node)!, group, r.Report)).ToList();
         if (failed.Count == 0)
             yield break;
         // A node that still has an error says more than one that has recovered.
@@ -204,16 +212,16 @@ internal static class GroupRules
     }
 
     /// <summary>A lost node is a problem of its own, and a node that the topology excludes was never a standby.</summary>
-    private static Finding? NoStandby(GroupView group, List<Finding> faults)
+    private static Finding? NoStandby(ClusterView view, GroupView group, List<Finding> faults)
     {
         if (group is not { EligibleNodes: 1, Owners.Count: > 0 }
             || group.Unfit.ToList() is not [_, ..] unfit
-            || unfit.Exists(c => c is { Reason: "host", Condition: ConditionReport.ServedKind })) // a last resort can take over
+            || unfit.Exists(candidate => LastResorts.WouldBeTried(view, group, candidate)))
             return null;
         var nodes = unfit.ConvertAll(c => c.Node);
         return new(ProblemCode.NoStandby, Warning, SubjectKind.Group, group.Name,
             $"No other node can take over {group.Name}. Unavailable: {Names(nodes)}.", ProblemRemedies.MakeAvailable(Names(nodes)))
-        { Nodes = nodes, Suspects = [.. Exclusions(group), .. faults.Select(fault => fault.Key)] };
+        { Nodes = nodes, Suspects = [.. Exclusions(group), .. CopyRules.StoppedCopies(view, group), .. faults.Select(fault => fault.Key)] };
     }
 
     /// <summary>A pin overrides scores and weights, so it matters most while the plan has a better node.</summary>

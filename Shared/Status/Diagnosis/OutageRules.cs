@@ -135,6 +135,7 @@ internal static class OutageRules
         _ =>
         [
             .. GroupRules.Exclusions(group),
+            .. CopyRules.StoppedCopies(view, group),
             .. group.Declared.Constraints.Where(c => c.Kind != Topology.ConstraintKind.Apart && c.Optional != true)
                 .SelectMany(c => OutagesOf(c.Group)),
         ],

@@ -17,7 +17,7 @@ internal static class WarningRules
         let warning = alike.Take(MostDetails)
             .Aggregate((all, next) => Sentence.Text($"{KeyedText.OrLegacy(all)}; {NodeWarning.DetailOf(next)}"))
         select new Finding(descriptor.Code, Severity(descriptor, report), SubjectKind.Node, report.Node,
-            Message(report.Node, warning), WarningDescriptors.RemedyOf(CopyRules.FirstToMend(view, warning), view.Status.Topology))
+            Message(report.Node, warning), Remedy(view, warning))
         {
             Item = alike.Key.Item,
             Data = [("warning", warning)],
@@ -30,6 +30,10 @@ internal static class WarningRules
                 _ => null,
             },
         };
+
+    private static Sentence Remedy(ClusterView view, string warning) => NodeWarning.CodeOf(warning) == NodeWarning.CopyNeedsRebuild
+        ? CopyRules.RemedyOfHeldCopy(view, warning)
+        : WarningDescriptors.RemedyOf(warning, view.Status.Topology);
 
     /// <summary>Most warnings explain themselves, but this one only names nodes.</summary>
     private static Sentence Message(string node, string warning) => NodeWarning.CodeOf(warning) switch

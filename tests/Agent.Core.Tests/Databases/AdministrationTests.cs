@@ -3,14 +3,16 @@ using System.Runtime.CompilerServices;
 namespace ClusterPortal.Agent.Core.Tests.Databases;
 
 /// <summary>
-/// What administrators do to a database. These stories wait for the status before they act on it, so they are kept apart from the
-/// scenarios, which other tests replay without their expectations.
+/// What administrators do to a database. The crash points replay these stories too.
 /// </summary>
 public sealed class AdministrationTests
 {
     private static readonly string Folder = Path.Combine(Path.GetDirectoryName(Source())!, "Stories");
 
     public static TheoryData<string> Files() => [.. Directory.EnumerateFiles(Folder).Select(path => Path.GetFileName(path))];
+
+    internal static IEnumerable<(string Name, string Text)> Stories() =>
+        Directory.EnumerateFiles(Folder).Select(path => ("administration/" + Path.GetFileName(path), File.ReadAllText(path)));
 
     [Theory]
     [MemberData(nameof(Files))]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterPortal.Agent.Core.Tests.Databases;
 using ClusterPortal.Agent.Core.Tests.Scenarios;
 using ClusterPortal.Agent.Simulation;
 using Xunit.Abstractions;
@@ -21,7 +22,8 @@ public sealed class CrashPointTests(ITestOutputHelper output)
     [Trait("Suite", "extended")]
     public void An_agent_killed_at_any_point_of_its_work_goes_on_from_there()
     {
-        var stories = ScenarioTests.WithPortal().Where(story => story.Name.StartsWith(Prefix, StringComparison.Ordinal))
+        var stories = ScenarioTests.WithPortal().Concat(AdministrationTests.Stories())
+            .Where(story => story.Name.StartsWith(Prefix, StringComparison.Ordinal))
             .Select(story => (story.Name, Scenario: new Scenario(story.Text))).ToList();
         var points = new ConcurrentBag<(string Name, Scenario Scenario, int Point, string Whole)>();
         var failures = new ConcurrentBag<string>();

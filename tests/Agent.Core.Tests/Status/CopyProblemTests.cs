@@ -65,8 +65,8 @@ public sealed class CopyProblemTests
                 group.Group == "servers" ? group with { State = GroupState.Failed, FailCount = 3, FailedResource = "db" } : group)],
         });
 
-        Assert.StartsWith(remedy, RemedyOf(view, ProblemCode.GroupFailed), StringComparison.Ordinal);
-        Assert.StartsWith("Fix", RemedyOf(view, ProblemCode.ConditionFailed), StringComparison.Ordinal);
+        var problem = Assert.Single(view.Problems, one => one.Code is ProblemCode.GroupFailed or ProblemCode.ConditionFailed);
+        Assert.StartsWith(remedy, problem.Remedy.Message, StringComparison.Ordinal);
     }
 
     [Fact]

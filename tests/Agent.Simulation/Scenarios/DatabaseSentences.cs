@@ -25,7 +25,7 @@ internal static class DatabaseSentences
         known.Add("no connection is free on {node}", (s, a) => On(s, a[0]).HasNoFreeConnection = true);
         known.Add("the archiver of {node} hangs", (s, a) => On(s, a[0]).HasHungArchiver = true);
         known.Add("somebody promotes the database on {node}", (s, a) => On(s, a[0]).PromoteByHand());
-        known.Add("an operator accepts the database on {node}", (s, a) => _ = On(s, a[0]).Machine.Copy!.Core.Repairs.Accept());
+        known.Add("an operator accepts the database on {node}", (s, a) => Accept(s, On(s, a[0]).Machine));
         known.Add("the faults of the database end", (s, _) => s.Cluster.Database!.Repair());
         known.Add("take a snapshot of the database on {node}", (s, a) => On(s, a[0]).TakeSnapshot());
         known.Add("restore the database on {node}", (s, a) => On(s, a[0]).RestoreSnapshot());
@@ -54,6 +54,18 @@ internal static class DatabaseSentences
 
     private static void OnEach(Stage stage, string nodes, Action<SimulatedServer> change) =>
         Array.ForEach(Words.List(nodes), node => change(On(stage, node)));
+
+    /// <summary>The operator repeats a command that is refused, or whose agent ends before it answers.</summary>
+    private static void Accept(Stage stage, Machine machine)
+    {
+        var isAccepted = false;
+        _ = machine.Copy?.Core.Repairs.Accept().Then(answer => isAccepted = answer.Ok);
+        stage.Cluster.Scheduler.After(TimeSpan.FromSeconds(5), () =>
+        {
+            if (!isAccepted && stage.Cluster.Database!.Primary is null)
+                Accept(stage, machine);
+        });
+    }
 
     private static bool IsWell(Stage stage, Machine machine) => machine.Healthy && stage.Cluster.Database!.Primary is not null
         && machine.Copy!.Core.Status is { Report.Replicating: not false, Warning: null }
