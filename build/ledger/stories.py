@@ -170,6 +170,8 @@ def setting_is_mistyped(admin: Administrator, *nodes: str) -> None:
 def connections_run_out(admin: Administrator, primary: str, *_: str) -> None:
     with no_server_stops(admin), no_free_connection(admin, primary):
         admin.sees("monitor fails.*too many clients")
+        with blocked_replication(admin, primary):
+            admin.sees(r"critical.*\[cannot-commit\]")
 
 
 def limit_is_raised_on_the_primary_alone(admin: Administrator, primary: str, first: str, second: str) -> None:

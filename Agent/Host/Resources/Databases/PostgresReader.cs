@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
@@ -8,6 +9,7 @@ namespace ClusterPortal.Agent.Host.Resources.Databases;
 internal sealed class PostgresReader(PostgresServer server, ulong port)
 {
     private const int PageBytes = 8_192;
+    private const int PsqlCouldNotConnect = 2;
 
     /// <summary>A standby has no received position until it has replayed its own log and asks for more.</summary>
     private const string Query = """
@@ -19,7 +21,7 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
           pg_size_bytes(current_setting('wal_segment_size')), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
           current_setting('recovery_min_apply_delay') <> '0'
         from pg_control_system(), current_setting('synchronous_standby_names') names;
-        select state = 'streaming', sync_state, replay_lsn, application_name from pg_stat_replication limit 40;
+        select state = 'streaming', sync_state, replay_lsn, application_name from pg_stat_replication where pid <> pg_backend_pid() limit 40;
         """;
 
     /// <summary>A standby needs each of these at least as high as its primary. The second name is that of pg_controldata.</summary>
@@ -35,7 +37,7 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
     /// <param name="isDelayed">The server is set to replay its log late.</param>
     public CopyReading? Read(out bool isDelayed)
     {
-        var end = server.RunQuery(port, Query, PostgresServer.QueryTimeout);
+        var end = RunQuery();
         var rows = Array.ConvertAll(end.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries), row => row.Split('|'));
         isDelayed = rows is [[.., "t"], ..];
         if (!end.Ok || rows.FirstOrDefault()
@@ -62,6 +64,18 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
             Followers = followers.ConvertAll(row => new Follower(
                 row[3], row[0] == "t" ? PostgresFiles.Offset(row[2]) : null, needs is "" || row is not ["t", "async", not "", _])),
         };
+    }
+
+    /// <summary>
+    /// A primary without a free connection must still tell whether it can commit, and WAL senders have a limit of their own. A standby
+    /// in that state stays unread, which keeps it from a promotion that pgsqlms would fail.
+    /// </summary>
+    private ProgramEnd RunQuery()
+    {
+        var end = server.RunQuery(port, Query, PostgresServer.QueryTimeout);
+        if (end.ExitCode != PsqlCouldNotConnect || File.Exists(Path.Combine(server.Files.Folder, "standby.signal")))
+            return end;
+        return server.RunQuery(port, Query, PostgresServer.QueryTimeout, login: "replication=database");
     }
 
     /// <summary>A standby stores its primary's limits in the control file, and pauses if its own are lower. A promotion ends it.</summary>

@@ -69,10 +69,11 @@ internal sealed class PostgresServer(OcfResource clone)
     public ProgramCall AsUser(params IEnumerable<string> command) =>
         new(["sh", "-c", "unset HOME; exec setpriv --reuid \"$0\" --regid \"$(id -g \"$0\")\" --init-groups \"$@\"", User, .. command]);
 
-    public ProgramEnd RunQuery(ulong port, string query, TimeSpan longest)
+    /// <param name="login">More words of the connection string.</param>
+    public ProgramEnd RunQuery(ulong port, string query, TimeSpan longest, string login = "")
     {
-        var call = AsUser(
-            [Program("psql"), "-qXAtw", "-v", "ON_ERROR_STOP=1", .. Address(port), "dbname=postgres application_name=clusterportal"]);
+        var connection = "dbname=postgres application_name=clusterportal " + login;
+        var call = AsUser([Program("psql"), "-qXAtw", "-v", "ON_ERROR_STOP=1", .. Address(port), connection]);
         return ProgramRun.Run(call with { Input = query }, longest);
     }
 
