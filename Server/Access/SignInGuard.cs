@@ -36,7 +36,7 @@ public sealed class SignInGuard : IDisposable
         using var byPlace = _places.AttemptAcquire(place);
         if (!byPlace.IsAcquired)
             return false;
-        using var byName = _names.AttemptAcquire($"{place} {name[..Math.Min(name.Length, MaxName)].ToUpperInvariant()}");
+        using var byName = _names.AttemptAcquire($"{place} {Data.TextLimit.Cut(name, MaxName).ToUpperInvariant()}");
         return byName.IsAcquired;
     }
 

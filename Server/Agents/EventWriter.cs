@@ -8,7 +8,7 @@ namespace ClusterPortal.Server.Agents;
 /// Stores and shows agents' events. Those that wait meanwhile share the next transaction, so a fleet that returns all at once needs few
 /// commits and leaves most database connections to everything else.
 /// </summary>
-public sealed class EventWriter(EventStore store, LiveClusters live) : IDisposable
+public sealed class EventWriter(EventStore store, LiveClusters live, Database database) : IDisposable
 {
     /// <summary>Each takes a lock, of which PostgreSQL plans 64 for a connection.</summary>
     private const int MostBatches = 50;
@@ -86,7 +86,8 @@ public sealed class EventWriter(EventStore store, LiveClusters live) : IDisposab
         }
         catch (Exception e) when (Database.IsAway(e))
         {
-            some.ForEach(w => w.Stored.SetResult(false)); // the listener notices by itself
+            database.Failed(e);
+            some.ForEach(w => w.Stored.SetResult(false));
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
         {

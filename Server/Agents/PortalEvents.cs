@@ -70,6 +70,7 @@ public sealed partial class PortalEvents(EventStore store, LiveClusters live, Da
         catch (Exception e)
             when (Database.IsAway(e) || e is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.LockNotAvailable })
         {
+            database.Failed(e);
             return false;
         }
     }

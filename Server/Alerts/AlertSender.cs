@@ -6,7 +6,7 @@ namespace ClusterPortal.Server.Alerts;
 /// <summary>Delivers what is queued. Every replica does; the database hands out the work.</summary>
 public sealed partial class AlertSender(
     DeliveryStore store, LiveClusters live, MailSender mail, WebhookSender webhooks, Database database,
-    TimeProvider time, ILogger<AlertSender> log) : BackgroundService
+    UnstoredDeliveries unstored, TimeProvider time, ILogger<AlertSender> log) : BackgroundService
 {
     private const int MostAtOnce = 100;
 
@@ -20,6 +20,9 @@ public sealed partial class AlertSender(
     /// <summary>An attempt that a shutdown cuts short is repeated, and may then arrive twice.</summary>
     private static readonly TimeSpan LongestShutdown = TimeSpan.FromSeconds(5);
 
+    /// <summary>The stored messages that were copied to memory and are not removed yet.</summary>
+    private readonly HashSet<long> _copied = [];
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
@@ -32,6 +35,8 @@ public sealed partial class AlertSender(
                 sending.RemoveAll(t => t.IsCompleted);
                 foreach (var delivery in await TakeDueAsync(MostAtOnce - sending.Count))
                     sending.Add(DeliverAsync(delivery, abandon.Token));
+                foreach (var delivery in unstored.Claim(Math.Max(1, MostAtOnce - sending.Count)))
+                    sending.Add(DeliverUnstoredAsync(delivery, abandon.Token));
             }
         }
         finally
@@ -43,11 +48,11 @@ public sealed partial class AlertSender(
 
     private async Task<IReadOnlyList<DeliveryRow>> TakeDueAsync(int most)
     {
-        if (database.Away)
+        if (database.Away || most <= 0)
             return [];
         try
         {
-            return await store.ClaimAsync(most, CancellationToken.None);
+            return await ClaimAsync(most);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -55,6 +60,38 @@ public sealed partial class AlertSender(
                 NotClaimed(log, e);
             return []; // all of it is still there at the next tick
         }
+    }
+
+    /// <summary>A message may have taken the disk's last room. It is then sent from memory, and leaves the stored queue.</summary>
+    private async Task<IReadOnlyList<DeliveryRow>> ClaimAsync(int most)
+    {
+        try
+        {
+            if (_copied.Count > 0)
+                await store.RemoveAsync([.. _copied], CancellationToken.None);
+            _copied.Clear();
+            return await store.ClaimAsync(most, CancellationToken.None);
+        }
+        catch (Exception e) when (Database.IsFull(e))
+        {
+            database.Failed(e);
+        }
+
+        foreach (var delivery in await store.PeekAsync(_copied.Count + most, CancellationToken.None))
+        {
+            if (_copied.Add(delivery.Id))
+                unstored.Queue(delivery);
+        }
+
+        return [];
+    }
+
+    private async Task DeliverUnstoredAsync(DeliveryRow delivery, CancellationToken cancellationToken)
+    {
+        var (error, retry) = await AttemptAsync(delivery, cancellationToken);
+        if (error is not null)
+            NotSent(log, delivery.Recipient, delivery.Attempts, error);
+        unstored.Finish(delivery, retry);
     }
 
     private async Task DeliverAsync(DeliveryRow delivery, CancellationToken cancellationToken)
@@ -73,6 +110,7 @@ public sealed partial class AlertSender(
             }
             catch (Exception e) when (Database.IsAway(e))
             {
+                database.Failed(e);
                 await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
             }
         }

@@ -25,6 +25,8 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     /// <value>At the last look, a message that takes events along was about to be sent.</value>
     public bool HoldsEvents { get; private set; }
 
+    internal UnstoredAlerts Unstored { get; init; } = new();
+
     private int SecondsToResolve => Math.Min(holdSeconds, MostSecondsToResolve);
 
     /// <summary>
@@ -71,13 +73,13 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
         ArgumentNullException.ThrowIfNull(cluster);
         if (_looks.Count > 0 || !_outages.IsEmpty)
             _seen = default;
-        return cluster.ChangedSince(ref _seen, now) is { } status ? Look(status, now, cluster.FirstStarts) : [];
+        return cluster.ChangedSince(ref _seen, now) is { } status ? Look(Unstored.ApplyTo(status), now, cluster.FirstStarts) : [];
     }
 
     /// <summary>For how long the reports have shown its recovery, including the wait for other ends.</summary>
     public int SecondsGone(ClusterAlert alert) => _looks.GetValueOrDefault((Key(alert), false, false), 1) - 1;
 
-    private static (string, string, string?) Key(ClusterAlert alert) => (alert.Kind, alert.Subject, alert.Item);
+    internal static (string, string, string?) Key(ClusterAlert alert) => (alert.Kind, alert.Subject, alert.Item);
 
     /// <summary>An outage is never delayed. It takes younger faults along, and older ones wait for it for at most another hold.</summary>
     private List<Change> Opening(List<Change> changes)

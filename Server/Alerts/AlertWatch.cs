@@ -13,7 +13,8 @@ namespace ClusterPortal.Server.Alerts;
 /// </summary>
 public sealed partial class AlertWatch(
     AlertStore store, SilenceStore silences, DeliveryStore deliveries, IAlertWording words, LiveClusters live, Database database,
-    IncidentService incidents, IConfiguration configuration, TimeProvider time, ILogger<AlertWatch> log) : BackgroundService
+    IncidentService incidents, UnstoredDeliveries unstored, IConfiguration configuration, TimeProvider time, ILogger<AlertWatch> log)
+    : BackgroundService
 {
     /// <summary>The default is longer than agents take to leave a replica that hangs.</summary>
     private readonly int _silence = Seconds(configuration, "Alerts:SilenceSeconds", 45);
@@ -33,18 +34,20 @@ public sealed partial class AlertWatch(
             {
                 if (database.Away)
                 {
-                    _timers.Clear(); // agents of other replicas are not heard meanwhile
+                    // Agents of other replicas are not heard meanwhile, so the counting starts again.
+                    _timers = _timers.ToDictionary(t => t.Key, t => new AlertTimers(_silence, _hold) { Unstored = t.Value.Unstored });
                     continue;
                 }
 
+                await RecordSentAsync(stoppingToken);
                 await LookAsync(stoppingToken);
+                await RepeatAsync(stoppingToken);
                 await QueueEventsAsync(stoppingToken);
                 await silences.EndExpiredAsync(stoppingToken);
-                await RepeatAsync(stoppingToken);
             }
             catch (Exception e) when (Database.IsAway(e))
             {
-                // The next look finds the same changes.
+                database.Failed(e); // the next look finds the same changes
             }
             catch (Exception e) when (e.GetBaseException() is Npgsql.PostgresException)
             {
@@ -69,7 +72,7 @@ public sealed partial class AlertWatch(
         foreach (var alike in changes.GroupBy(c => (c.Cluster, c.Open), c => c.Alert))
         {
             var (cluster, open) = alike.Key;
-            var isOutage = alike.Concat(cluster.Snapshots.Now.Alerts.Open).Any(AlertRank.Leads);
+            var isOutage = alike.Concat(OpenIn(cluster)).Any(AlertRank.Leads);
             foreach (var incident in alike.GroupBy(alert => isOutage ? "" : alert.Incident(), StringComparer.Ordinal))
             {
                 if (await StoreAsync(cluster, [.. incident], open, incident.Any(AlertRank.TakesEvents), cancellationToken))
@@ -90,11 +93,23 @@ public sealed partial class AlertWatch(
             var leads = alerts[0].Leads();
             var endsOutage = !open && alerts.Exists(alert => ClientOutcome.IsOutage(alert.Kind));
             var recorded = endsOutage ? await incidents.OfEachSubjectAsync(cluster, "", at: null, cancellationToken) : [];
-            cluster.Happened(await store.SetAsync(head, open && leads ? _notices.WithEffects(head.Name, alerts) : alerts, open,
-                Recipient.KeysOf(head.Topology),
-                stored => open ? _notices.Firing(head.Name, stored) : ProblemNotices.AsRecorded(End(stored), recorded),
+            var changed = open && leads ? _notices.WithEffects(head.Name, alerts) : alerts;
+            var backlog = _timers[head.Id].Unstored;
+            if (database.Full || !backlog.IsEmpty)
+            {
+                var dated = backlog.Add(cluster.Snapshots.Now, changed, open, now);
+                var notices = dated.Where(alert => !alert.Silenced).Select(Describe).ToList();
+                foreach (var to in Recipient.Of(head.Topology))
+                    unstored.Queue(head.Id, to, notices, repeats: false);
+                return true;
+            }
+
+            cluster.Happened(await store.SetAsync(head, changed, open, Recipient.KeysOf(head.Topology), Describe,
                 withEvents ? Describing(cluster) : null, cancellationToken));
             return true;
+
+            Notice Describe(ClusterAlert stored) =>
+                open ? _notices.Firing(head.Name, stored) : ProblemNotices.AsRecorded(End(stored), recorded);
 
             Notice End(ClusterAlert stored) => _notices.Resolved(head.Name, stored, now.AddSeconds(-_timers[head.Id].SecondsGone(stored)));
         }
@@ -102,6 +117,34 @@ public sealed partial class AlertWatch(
         {
             NotStored(log, alerts[0].Kind, cluster.Head.Name, e); // one cluster's odd report must not end the watch over all
             return false;
+        }
+    }
+
+    private IReadOnlyList<ClusterAlert> OpenIn(LiveCluster cluster) =>
+        _timers.TryGetValue(cluster.Head.Id, out var timers) ? timers.Unstored.ApplyTo(cluster.Snapshots.Now).Alerts.Open : [];
+
+    /// <summary>Once the disk has room again, stores what was sent without the database.</summary>
+    private async Task RecordSentAsync(CancellationToken cancellationToken)
+    {
+        if (database.Full)
+            return;
+        foreach (var (id, timers) in _timers.Where(t => !t.Value.Unstored.IsEmpty))
+        {
+            if (live.Find(id) is { } cluster)
+                await timers.Unstored.StoreAsync((alert, open, at) => RecordAsync(cluster, alert, open, at, cancellationToken));
+        }
+    }
+
+    private async Task RecordAsync(
+        LiveCluster cluster, ClusterAlert alert, bool open, DateTimeOffset at, CancellationToken cancellationToken)
+    {
+        try
+        {
+            cluster.Happened(await store.RecordAsync(cluster.Head, alert, open, at, cancellationToken));
+        }
+        catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
+        {
+            NotStored(log, alert.Kind, cluster.Head.Name, e);
         }
     }
 
@@ -145,12 +188,20 @@ public sealed partial class AlertWatch(
             return;
         _repeatedAt = time.GetTimestamp();
         var due = live.All.SelectMany(c => Recipient.Of(c.Head.Topology)
-            .Where(r => !r.IsMail && new Webhook(r.Address).NeedsRepeats && c.Snapshots.Now.Alerts.Open.Count > 0)
-            .Select(r => (c.Head, r))).ToList();
+            .Where(r => !r.IsMail && new Webhook(r.Address).NeedsRepeats && OpenIn(c).Count > 0)
+            .Select(r => (c, r))).ToList();
         if (due.Count == 0 || !await store.IsOursToDecideAsync(cancellationToken))
             return;
-        foreach (var (head, to) in due)
-            await deliveries.QueueRepeatAsync(head.Id, (to.Key, to.Shown), alert => _notices.Firing(head.Name, alert), cancellationToken);
+        foreach (var (cluster, to) in due)
+        {
+            var head = cluster.Head;
+            if (database.Full)
+                unstored.Queue(head.Id, to, [.. OpenIn(cluster).Where(alert => !alert.Silenced).Select(Firing)], repeats: true);
+            else
+                await deliveries.QueueRepeatAsync(head.Id, (to.Key, to.Shown), Firing, cancellationToken);
+
+            Notice Firing(ClusterAlert alert) => _notices.Firing(head.Name, alert);
+        }
     }
 
     [LoggerMessage(LogLevel.Error, "Silences could not be ended, or alerts repeated; trying again")]

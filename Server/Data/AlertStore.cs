@@ -62,6 +62,23 @@ public sealed class AlertStore(
         return stored;
     }
 
+    /// <summary>Stores a start or end that was sent already. Its time is kept, because the id of its messages contains it.</summary>
+    internal async Task<IReadOnlyList<ClusterEvent>> RecordAsync(
+        ClusterHead cluster, ClusterAlert alert, bool open, DateTimeOffset at, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
+        await DeliveryStore.LockAsync(db, cluster.Id, cancellationToken);
+        if (await Change(db, cluster, alert, open, at).AsNoTracking().ToListAsync(cancellationToken) is not [var row])
+            return [];
+        var isNews = !open || row.OpenedAt == Microseconds.Truncate(at);
+        var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", [EventOf(alert, open, at)]);
+        var stored = isNews ? await events.AddAsync((NpgsqlTransaction)transaction.GetDbTransaction(), batch, cancellationToken) : [];
+        await db.NotifyAsync(Notifications.Alerts, cluster.Id, cancellationToken);
+        await transaction.CommitAsync(cancellationToken);
+        return stored;
+    }
+
     public async Task<ClusterAlerts> ReadAsync(Guid clusterId, CancellationToken cancellationToken) =>
         (await ReadAsync([clusterId], cancellationToken))[clusterId];
 

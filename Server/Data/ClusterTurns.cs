@@ -56,7 +56,7 @@ public sealed class ClusterTurns(NpgsqlDataSource source, Database database, Tim
             var connection = turn.Connection = await source.OpenConnectionAsync(cancellationToken);
             turn.Transaction = await connection.BeginTransactionAsync(cancellationToken);
             await using var command = new NpgsqlCommand(
-                "SELECT pg_try_advisory_xact_lock(hashtext($1), 4), set_config('idle_in_transaction_session_timeout', '60s', true)",
+                $"SELECT pg_try_advisory_xact_lock(hashtext($1), 4), {TransactionLimits.LimitIdleness}",
                 connection)
             { CommandTimeout = 3, Parameters = { new() { Value = cluster.ToString() } } };
             while (await command.ExecuteScalarAsync(cancellationToken) is not true)

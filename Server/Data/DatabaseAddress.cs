@@ -7,6 +7,8 @@ namespace ClusterPortal.Server.Data;
 /// <param name="Direct">For what needs a session of its own: LISTEN, backup and restore.</param>
 public sealed record DatabaseAddress(string Pooled, string Direct)
 {
+    internal const string ApplicationName = "ClusterPortal";
+
     /// <param name="direct">Null or empty: the same as <paramref name="portal"/>.</param>
     public static DatabaseAddress Of(string portal, string? direct, int connectSeconds) => new(
         WithDefaults(portal, connectSeconds, pooling: true),
@@ -19,7 +21,7 @@ public sealed record DatabaseAddress(string Pooled, string Direct)
     {
         var builder = new NpgsqlConnectionStringBuilder(connectionString)
         {
-            ApplicationName = "ClusterPortal",
+            ApplicationName = ApplicationName,
             NoResetOnClose = true, // pooled connections have no session state, and behind a pooler DISCARD ALL would hit another session
         };
         // Short waits: a request that meets a database that is away says so soon. Keepalive finds a peer that died without a word.

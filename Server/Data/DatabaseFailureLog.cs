@@ -1,7 +1,7 @@
 namespace ClusterPortal.Server.Data;
 
 /// <summary>Logs why a request could not use the database. A slow one fails requests while the listener's connection stays up.</summary>
-public sealed partial class DatabaseFailureLog(TimeProvider time, ILogger<DatabaseFailureLog> log)
+public sealed partial class DatabaseFailureLog(Database database, TimeProvider time, ILogger<DatabaseFailureLog> log)
 {
     /// <summary>Between two lines, because an outage fails every request.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
@@ -12,6 +12,7 @@ public sealed partial class DatabaseFailureLog(TimeProvider time, ILogger<Databa
     public void Add(Exception failure)
     {
         ArgumentNullException.ThrowIfNull(failure);
+        database.Failed(failure);
         lock (_lock)
         {
             if (_logged is { } last && time.GetElapsedTime(last) < Pause)

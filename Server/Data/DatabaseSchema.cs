@@ -9,7 +9,7 @@ public sealed class DatabaseSchema(IDbContextFactory<PortalDb> databases)
     internal static void AddTo(IServiceCollection services)
     {
         services.AddDbContextFactory<PortalDb>((s, o) =>
-            o.UseNpgsql(s.GetRequiredService<NpgsqlDataSource>()).AddInterceptors(CommitWatch.Interceptor));
+            o.UseNpgsql(s.GetRequiredService<NpgsqlDataSource>()).AddInterceptors(CommitWatch.Interceptor, TransactionLimits.Interceptor));
         services.AddSingleton<DatabaseSchema>();
     }
 

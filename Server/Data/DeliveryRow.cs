@@ -29,10 +29,10 @@ public sealed class DeliveryRow
 
     public required string State { get; set; }
 
-    public int Attempts { get; init; }
+    public int Attempts { get; set; }
 
     /// <value>By the database's clock. During an attempt: when another replica may take it over.</value>
-    public DateTimeOffset NextAttempt { get; init; }
+    public DateTimeOffset NextAttempt { get; set; }
 
     public string? Error { get; set; }
 

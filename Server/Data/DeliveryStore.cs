@@ -87,6 +87,24 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
             """).AsNoTracking().ToListAsync(cancellationToken);
     }
 
+    /// <summary>The messages that are due, oldest first, for when the disk has no room even for a claim.</summary>
+    internal async Task<List<DeliveryRow>> PeekAsync(int most, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        return await db.Deliveries
+            .FromSql($"SELECT * FROM alert_deliveries WHERE state = 'pending' AND next_attempt <= now() ORDER BY id LIMIT {most}")
+            .AsNoTracking().ToListAsync(cancellationToken);
+    }
+
+    internal async Task RemoveAsync(long[] ids, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        var removed = await db.Deliveries.FromSql($"DELETE FROM alert_deliveries WHERE id = ANY({ids}) RETURNING *")
+            .AsNoTracking().ToListAsync(cancellationToken);
+        foreach (var cluster in removed.Select(row => row.ClusterId).Distinct())
+            await db.NotifyAsync(Notifications.Alerts, cluster, cancellationToken);
+    }
+
     /// <param name="error">Null: it was delivered.</param>
     /// <param name="retry">Null: no further attempt.</param>
     public async Task FinishAsync(DeliveryRow delivery, string? error, TimeSpan? retry, CancellationToken cancellationToken)

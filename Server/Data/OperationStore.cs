@@ -16,8 +16,8 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
     /// <summary>How long an operation stays with a replica that says nothing.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(15);
 
-    /// <summary>A row for <paramref name="operation"/> that belongs to this replica; to be added in the caller's own transaction.</summary>
-    public OperationRow Row(Guid clusterId, ClusterOperation operation, string? context, DateTimeOffset now)
+    /// <summary>A row for <paramref name="operation"/> that belongs to this replica; see <see cref="AddLeasedAsync"/>.</summary>
+    public OperationRow Row(Guid clusterId, ClusterOperation operation, string? context)
     {
         ArgumentNullException.ThrowIfNull(operation);
         return new()
@@ -30,14 +30,21 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
             Document = StoredJson.Write(operation),
             Context = context,
             Owner = replica.Id,
-            OwnedUntil = now + Lease,
         };
     }
 
+    /// <summary>Adds the row with its first lease to the caller's transaction, which saves it.</summary>
+    internal static async Task AddLeasedAsync(PortalDb db, OperationRow row, CancellationToken cancellationToken)
+    {
+        // now() is the start of the transaction, which may have waited for a lock since.
+        var clock = await db.Database.SqlQuery<DateTimeOffset>($"SELECT clock_timestamp()").ToListAsync(cancellationToken);
+        row.OwnedUntil = clock[0] + Lease;
+        db.Operations.Add(row);
+    }
+
     /// <summary>For an operation that has begun already, whatever else runs.</summary>
-    public Task AddAsync(
-        Guid clusterId, ClusterOperation operation, string? context, DateTimeOffset now, CancellationToken cancellationToken) =>
-        TryAddAsync(Row(clusterId, operation, context, now), rivals: [], ended: [], cancellationToken);
+    public Task AddAsync(Guid clusterId, ClusterOperation operation, string? context, CancellationToken cancellationToken) =>
+        TryAddAsync(Row(clusterId, operation, context), rivals: [], ended: [], cancellationToken);
 
     /// <summary>False, and nothing is stored, if an operation of one of the kinds <paramref name="rivals"/> runs in the cluster.</summary>
     /// <param name="ended">Operations whose end is not stored yet.</param>
@@ -58,7 +65,7 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
                 return false;
         }
 
-        db.Operations.Add(row);
+        await AddLeasedAsync(db, row, cancellationToken);
         await db.SaveChangesAsync(cancellationToken);
         await db.NotifyAsync(Notifications.Operation, $"{row.ClusterId} {row.Id} {replica.Id}", cancellationToken);
         await transaction.CommitAsync(CancellationToken.None); // a client that hangs up must not leave the outcome unknown

@@ -222,11 +222,11 @@ public sealed partial class RevisionStore(
         row.Version++;
         row.Released = [];
         row.TrialBase = commit.Trial is null ? null : row.TrialBase ?? previous?.Number; // an unfinished rollout stays held back
-        if (commit.Trial is { } operation)
-            db.Operations.Add(operation);
         if (before is null || VoterSet.Differs(before, commit.Topology))
             row.VotersSince = envelope.Number;
         await audit.AppendAsync(db, commit.By, commit.What, row.Name, changes == 1 ? (Sentence)$"revision {envelope.Number}, one change: {commit.Why}" : $"revision {envelope.Number}, {changes} changes: {commit.Why}", "ok", cancellationToken);
+        if (commit.Trial is { } operation)
+            await OperationStore.AddLeasedAsync(db, operation, cancellationToken);
         await db.SaveChangesAsync(cancellationToken);
         await db.NotifyAsync(Notifications.Cluster, row.Id, cancellationToken);
         return new CommitResult.Committed(await records.WithTrialAsync(db, row, revision, cancellationToken), Info(revision));

@@ -108,6 +108,8 @@ public static class PortalServices
         services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.TakeOver));
         services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.HandBack));
         services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.CheckTakeOver));
+        foreach (var kind in ActionOrigin.Kinds)
+            services.AddSingleton<IResumable>(s => new Resumable(kind, s.GetRequiredService<ActionService>().ResumeAsync));
         services.AddSingleton<KeyRotation>();
         services.AddSingleton<IResumable>(s => s.GetRequiredService<KeyRotation>());
         services.AddSingleton<TrialService>();
@@ -150,6 +152,7 @@ public static class PortalServices
         services.AddSingleton<RecipientEdits>();
         services.AddSingleton<AlertTest>();
         services.AddSingleton<RollbackAlert>();
+        services.AddSingleton<UnstoredDeliveries>();
         services.AddHostedService<AlertWatch>();
         services.AddHostedService<AlertSender>();
     }

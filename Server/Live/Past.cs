@@ -78,6 +78,7 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
         {
             foreach (var (last, _) in taken)
                 last.Seen = default;
+            database.Failed(e);
             NotTaken(log, e.Message);
         }
     }

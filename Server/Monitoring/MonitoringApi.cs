@@ -14,7 +14,7 @@ public static class MonitoringApi
     }
 
     /// <summary>
-    /// Ready: the database answers and its notifications arrive. A portal that is not ready serves all the same what it last knew.
+    /// Ready: the database answers and has room, and its notifications arrive. A portal that is not ready still serves what it last knew.
     /// </summary>
     private static async Task<IResult> Ready(Database database, NpgsqlDataSource source, CancellationToken cancellationToken)
     {

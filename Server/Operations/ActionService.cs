@@ -23,6 +23,7 @@ public sealed class ActionService(
 
     private static readonly TimeSpan LongestSave = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestDelivery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AgentsReturnWithin = TimeSpan.FromMinutes(1);
 
     /// <summary>It returns once the change is saved or the agents have the command, so that the next request cannot overtake it.</summary>
     internal async Task<Answer<ClusterOperation>> StartAsync(
@@ -36,7 +37,8 @@ public sealed class ActionService(
             return await keys.StartAsync(actor, there, request.Why, cancellationToken);
         if (CutOverService.Handles(request.Kind))
             return await cutOver.StartAsync(actor, there, request, isStrict, cancellationToken);
-        var planned = new ActionPlanner(request, there.Snapshots.Now).Plan();
+        var before = there.Snapshots.Now;
+        var planned = new ActionPlanner(request, before).Plan();
         if (planned.Error is { } error)
             return new(null, error);
         var plan = planned.Value!;
@@ -46,6 +48,7 @@ public sealed class ActionService(
         {
             Nodes = plan.Nodes,
             Request = plan.Command is null ? null : request with { Why = "" },
+            Context = StoredJson.Write(ActionOrigin.Of(request, before)),
         };
         var passedOn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var started = await runner.StartAsync(start, async run =>
@@ -70,6 +73,45 @@ public sealed class ActionService(
     /// <inheritdoc cref="ActionPlan.Obstacle"/>
     internal Sentence? ObstacleTo(string cluster, OperationRequest request) =>
         live.Find(cluster) is { } there ? new ActionPlanner(request, there.Snapshots.Now).Plan().Value?.Obstacle : null;
+
+    /// <summary>Follows an action that another portal began. It is never begun again, because the operator may have acted since.</summary>
+    internal async Task ResumeAsync(OperationRun run)
+    {
+        var cluster = live.Find(run.ClusterId) ?? throw OperationAdopter.Abandoned();
+        var plan = await PlanAgainAsync(run, cluster);
+        if (!HasBegun(run.Now, cluster, plan))
+            throw OperationAdopter.Abandoned();
+        foreach (var step in Unanswered(run.Now))
+            run.Step(step.Name, OperationState.Done);
+        await silences.AroundAsync(run, cluster, () => FollowAsync(run, cluster, new Actor(run.Now.By, Roles.Operator), plan));
+    }
+
+    private async Task<ActionPlan> PlanAgainAsync(OperationRun run, LiveCluster cluster)
+    {
+        run.Ending.ThrowIfCancellationRequested();
+        var origin = StoredJson.Read<ActionOrigin>(run.Context!);
+        var began = time.GetTimestamp();
+        while (time.GetElapsedTime(began) < AgentsReturnWithin)
+        {
+            if (origin.TryPlanAgain(cluster.Snapshots.Now, run.Now) is { } plan)
+                return plan;
+            await run.PauseAsync(LookEvery);
+        }
+
+        throw OperationAdopter.Abandoned();
+    }
+
+    /// <summary>Progress is stored a moment late, so the cluster may show what the operation does not.</summary>
+    private static bool HasBegun(ClusterOperation operation, LiveCluster cluster, ActionPlan plan)
+    {
+        if (plan.Change is not { } change)
+            return !Unanswered(operation).Any() || plan.WaitsFor(cluster.Snapshots.Now) is null;
+        var topology = cluster.Head.Topology;
+        return operation.Revision is not null || CanonicalJson.Write(change(topology)) == CanonicalJson.Write(topology);
+    }
+
+    private static IEnumerable<OperationStep> Unanswered(ClusterOperation operation) =>
+        operation.Steps.Where(step => step.Name != InCluster && step.State != OperationState.Done);
 
     private async Task BeginAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)
     {

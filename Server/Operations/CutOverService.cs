@@ -48,20 +48,51 @@ public sealed class CutOverService(
         return await runner.StartAsync(start, RunAsync, cancellationToken);
     }
 
-    public IResumable Resuming(string kind) => new Resumable(kind, this);
+    public IResumable Resuming(string kind) => new Resumable(kind, RunAsync);
 
-    internal CutOverNodes Nodes(Guid cluster, OperationRun? run, CancellationToken cancellation) => new(
-        async (node, command) => (await agents.AskAsync(cluster, node, command, AnswerWithin, cancellation)).Value, time, cancellation)
+    internal CutOverNodes Nodes(Guid cluster, OperationRun? run, CancellationToken cancellation) =>
+        Nodes(cluster, run, revision: null, cancellation);
+
+    private CutOverNodes Nodes(Guid cluster, OperationRun? run, CutOverRevision? revision, CancellationToken cancellation)
     {
-        Progress = (phase, state) => run?.Phase(phase, state),
-        Found = findings => run?.Find(findings.Where(f => !run.Now.Findings.Contains(f.ToString(), StringComparer.Ordinal))),
-        Save = checkpoint => run?.CheckpointAsync(StoredJson.Write(checkpoint)) ?? Task.CompletedTask,
-    };
+        return new(AskAsync, time, cancellation)
+        {
+            Progress = (phase, state) => run?.Phase(phase, state),
+            Found = findings => run?.Find(findings.Where(f => !run.Now.Findings.Contains(f.ToString(), StringComparer.Ordinal))),
+            Save = checkpoint => run?.CheckpointAsync(StoredJson.Write(checkpoint)) ?? Task.CompletedTask,
+        };
+
+        async Task<CommandResult?> AskAsync(string node, AgentCommand command)
+        {
+            var result = await agents.AskAsync(cluster, node, command, AnswerWithin, cancellation);
+            if (result.Value?.CutOver is { Report: not null } answer)
+                revision?.Answered(node, command, answer);
+            return result.Value;
+        }
+    }
 
     private async Task RunAsync(OperationRun run)
     {
-        var head = live.Find(run.ClusterId)?.Head ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
-        var nodes = Nodes(head.Id, run, run.Ending);
+        while (true)
+        {
+            var cluster = live.Find(run.ClusterId) ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
+            var revision = new CutOverRevision(cluster);
+            try
+            {
+                await ResumeAsync(run, revision);
+                return;
+            }
+            catch (OperationCanceledException) when (revision.IsOutdated)
+            {
+                run.Ending.ThrowIfCancellationRequested();
+            }
+        }
+    }
+
+    private async Task ResumeAsync(OperationRun run, CutOverRevision revision)
+    {
+        var head = revision.Head;
+        var nodes = Nodes(head.Id, run, revision, run.Ending);
         var checkpoint = StoredJson.Read<CutOverCheckpoint>(run.Context!);
         var takeOver = new TakeOver(head.Topology, head.Revision.Number, nodes)
         {
@@ -69,7 +100,7 @@ public sealed class CutOverService(
             {
                 IsStrict = checkpoint.IsStrict,
                 Earlier = run.Now.Kind == OperationKind.HandBack ? [] : await EarlierAsync(head, run.Ending),
-                Commit = merged => CommitAsync(run, head, merged),
+                Commit = async merged => revision.Committed = await CommitAsync(run, head, merged),
             },
         };
         // The phase that the last portal showed as running may have ended since. If it has not, it is shown again.
@@ -107,12 +138,5 @@ public sealed class CutOverService(
         var saved = await topologies.SaveAsync(
             new(new Actor(run.Now.By, Roles.Admin), head.Name, merged, head.ETag, Sentence.Text($"imported from the nodes")), run.Ending);
         return saved.Error is { } error ? throw new CutOverException(Sentence.Reported(error.Message)) : saved.Value!.Number;
-    }
-
-    private sealed class Resumable(string kind, CutOverService service) : IResumable
-    {
-        public string Kind => kind;
-
-        public Task ResumeAsync(OperationRun run) => service.RunAsync(run);
     }
 }

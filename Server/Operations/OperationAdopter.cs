@@ -44,11 +44,11 @@ public sealed partial class OperationAdopter(
         var canGoOn = adopted.Context is not null && _resumables.ContainsKey(operation.Kind) && live.Find(adopted.ClusterId) is not null;
         if (adopted.CancelledBy is { } by)
             run.Cancel(by); // before the next step, which it was meant to prevent
-        return canGoOn ? _resumables[operation.Kind].ResumeAsync(run) : Close(run);
+        return canGoOn ? _resumables[operation.Kind].ResumeAsync(run) : throw Abandoned();
     }
 
-    private static Task Close(OperationRun run) =>
-        throw new OperationFailedException($"The portal that tracked this operation has stopped. Check the cluster's status for the result.");
+    internal static OperationFailedException Abandoned() =>
+        new($"The portal that tracked this operation has stopped. Check the cluster's status for the result.");
 
     [LoggerMessage(LogLevel.Information, "Resuming {Kind} of {Subject}, which another portal left unfinished")]
     private static partial void Adopted(ILogger log, string kind, string subject);

@@ -39,7 +39,7 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         try
         {
             var refusal = start.Insert is { } insert
-                ? await insert(store.Row(start.ClusterId, first, start.Context, time.GetUtcNow()))
+                ? await insert(store.Row(start.ClusterId, first, start.Context))
                 : await InsertAsync(run, rivals, cancellationToken);
             if (refusal is not null)
                 return new(null, refusal);
@@ -127,7 +127,7 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         Guid[] ended = [.. _running.Values.Select(r => r.Now).Where(o => o.State != OperationState.Running).Select(o => o.Id)];
         try
         {
-            var row = store.Row(run.ClusterId, run.Now, run.Context, time.GetUtcNow());
+            var row = store.Row(run.ClusterId, run.Now, run.Context);
             return await store.TryAddAsync(row, rivals?.Kinds ?? [], ended, cancellationToken) ? null : rivals?.Error;
         }
         catch (Exception e) when (Database.IsAway(e))
@@ -242,7 +242,7 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         if (cancelledBy is not null && now.MayCancel)
             run.Cancel(cancelledBy);
         else if (!isOurs && await store.FindAsync(run.ClusterId, now.Id, CancellationToken.None) is null)
-            await store.AddAsync(run.ClusterId, now, context, time.GetUtcNow(), CancellationToken.None); // begun without the database
+            await store.AddAsync(run.ClusterId, now, context, CancellationToken.None); // begun without the database
         else if (!isOurs)
             run.Lose();
     }

@@ -235,7 +235,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             yield return new("/name", "name-fixed", $"The cluster \"{cluster}\" cannot be renamed, but the document names it \"{topology.Name}\".");
     }
 
-    private static string Bounded(string why) => why.Length > MaxWhy ? why[..MaxWhy] : why;
+    private static string Bounded(string why) => TextLimit.Cut(why, MaxWhy);
 
     /// <summary>This replica knows at once, and tells its agents without waiting for the notification.</summary>
     private async Task<ClusterHead> TakeAsync(ClusterHead head)

@@ -152,10 +152,12 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
 
             await AssertProblemAsync(portal, "database-full");
             Assert.Equal(0, await agent.EventsAsync(large));
+            await portal.UntilAsync(_cluster, s => s.PortalTrouble is Codes.DatabaseFull);
 
             File.Delete(Path.Combine(_folder, "filler"));
             Assert.Equal(1, await agent.EventsAsync(large));
             Assert.Equal(2, (await portal.DescribeAsync(_cluster, "with room")).Number);
+            await portal.UntilAsync(_cluster, s => s.PortalTrouble is null);
         }
         finally
         {

@@ -46,6 +46,13 @@ internal sealed class CutOverHosts(ClusterTopology topology) : IAsyncDisposable
             return _reports.Values.All(condition);
     }
 
+    public void StopGroups()
+    {
+        var owner = topology.Nodes[0].Name;
+        lock (_reports)
+            _reports[owner] = _reports[owner] with { Groups = [] };
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var agent in _agents)

@@ -30,6 +30,27 @@ public sealed class ResumeTests(PortalFixture portal)
         Assert.True(taken.All(r => !r.Observing) && returned.All(r => r.Observing));
     }
 
+    [Theory]
+    [InlineData(OperationKind.TakeOver)]
+    [InlineData(OperationKind.HandBack)]
+    public async Task A_cut_over_does_not_wait_for_a_group_that_was_removed_meanwhile(string kind)
+    {
+        var handsBack = kind == OperationKind.HandBack;
+        await using var hosts = await CutOverHosts.StartAsync(portal, takenOver: handsBack);
+        hosts.Stalls = step => step == CutOverStep.Inspect && hosts.All(r => r.Observing == handsBack);
+        var operation = await StartAsync(portal, hosts, kind);
+        await hosts.Stalled.Task.WaitAsync(Wait.Patience);
+
+        using var edit = await portal.ChangeAsync(hosts.Cluster, t => t with { Groups = [], VirtualServices = [] });
+        Assert.True(edit.IsSuccessStatusCode, await edit.Content.ReadAsStringAsync());
+        hosts.StopGroups();
+        hosts.Stalls = _ => false;
+
+        var ended = await portal.EndedAsync(hosts.Cluster, operation);
+        Assert.Equal((OperationState.Done, null), (ended.State, ended.Error));
+        Assert.True(hosts.All(r => r.Observing == handsBack));
+    }
+
     /// <summary>As after a portal's restart, before the agents have reconnected.</summary>
     [Fact]
     public async Task A_key_rotation_does_not_send_with_the_new_key_while_no_node_is_connected()
@@ -62,7 +83,7 @@ public sealed class ResumeTests(PortalFixture portal)
         };
         await using var db = await portal.Services.GetRequiredService<IDbContextFactory<PortalDb>>().CreateDbContextAsync();
         db.Operations.Add(portal.Services.GetRequiredService<OperationStore>()
-            .Row(portal.Live.Find(hosts.Cluster)!.Head.Id, operation, "{}", DateTimeOffset.UnixEpoch));
+            .Row(portal.Live.Find(hosts.Cluster)!.Head.Id, operation, "{}"));
         await db.SaveChangesAsync();
 
         var ended = await portal.EndedAsync(hosts.Cluster, operation);

@@ -139,7 +139,7 @@ public sealed class ReturningFleetTests(PortalFixture portal)
                     EndedAt = at,
                     State = OperationState.Done,
                 };
-                await operations.AddAsync(id, ended, context: null, at, CancellationToken.None);
+                await operations.AddAsync(id, ended, context: null, CancellationToken.None);
             }
         }
 

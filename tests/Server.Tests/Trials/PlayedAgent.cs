@@ -9,7 +9,6 @@ public sealed class PlayedAgent : IAsyncDisposable
 {
     private readonly TestAgent _agent;
     private readonly ClusterTopology _topology;
-    private readonly string _owner;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _reporting;
     private long _revision;
@@ -17,7 +16,7 @@ public sealed class PlayedAgent : IAsyncDisposable
 
     private PlayedAgent(TestAgent agent, ClusterTopology topology, string node, string owner)
     {
-        (_agent, _topology, Node, _owner) = (agent, topology, node, owner);
+        (_agent, _topology, Node, Owner) = (agent, topology, node, owner);
         agent.Hub.On(nameof(IAgentClient.ApplyRevision), (RevisionEnvelope r) => Take(r.Number));
         agent.Hub.On(nameof(IAgentClient.ApplyKeys), (KeyRing keys) => Keys = keys);
         agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand c) =>
@@ -30,6 +29,9 @@ public sealed class PlayedAgent : IAsyncDisposable
     }
 
     public string Node { get; }
+
+    /// <value>The node that it reports as the coordinator and the owner of all groups.</value>
+    public string Owner { get; set; }
 
     /// <value>Every revision that it was given, in order; once, also when it hears later that the revision stays.</value>
     public List<long> Taken { get; } = [];
@@ -89,7 +91,7 @@ public sealed class PlayedAgent : IAsyncDisposable
             var revision = Math.Min(Volatile.Read(ref _revision), ReportsUpTo);
             if (revision == 0)
                 continue;
-            var report = Pictures.Report(_topology, Node, _owner, revision, ++_sequence) with { KeyIds = Keys is { } k ? [k.SendWith, .. k.Keys.Select(x => (int)x.Id).Where(i => i != k.SendWith)] : [] };
+            var report = Pictures.Report(_topology, Node, Owner, revision, ++_sequence) with { KeyIds = Keys is { } k ? [k.SendWith, .. k.Keys.Select(x => (int)x.Id).Where(i => i != k.SendWith)] : [] };
             await _agent.ReportAsync(revision == DeafWith ? report with { Peers = [] } : report with { Peers = [.. report.Peers.Where(p => p.Node != Misses)] });
         }
     }
