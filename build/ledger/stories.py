@@ -202,16 +202,6 @@ def standby_is_promoted_by_mistake(admin: Administrator, primary: str, first: st
     admin.sees(f"{second} warns.*has diverged")
 
 
-def rebuilt_copy_cannot_start(admin: Administrator, _: str, first: str, __: str) -> None:
-    with stray_promotion(admin, first):
-        admin.sees(f"db on {first}: needs rebuild")
-    admin.must(first, f"echo 'max_connections = 20' >{SETTINGS}/low.conf")
-    with admin.correcting([first], f"rm {SETTINGS}/low.conf"):
-        said = admin.run(first, "timeout 60 clusterportal-agent rebuild db").stdout
-    if "max_connections = 20" not in said:
-        raise Failure(f"rebuild does not say why the new copy fails: {said}")
-
-
 def archive_hangs_during_a_move(admin: Administrator, primary: str, first: str, second: str) -> None:
     began = time.monotonic()
     move(admin, first)
@@ -241,6 +231,5 @@ STORIES = {
     "redis": [*COMMON, redis_cannot_save],
     "postgresql": [*COMMON, crash_during_a_query, disk_fills_up, last_standby_leaves, primary_diverges,
                    old_image_of_the_primary_is_restored, rebuild_is_refused, setting_is_mistyped, connections_run_out,
-                   limit_is_raised_on_the_primary_alone, standby_is_promoted_by_mistake, rebuilt_copy_cannot_start,
-                   archive_hangs_during_a_move],
+                   limit_is_raised_on_the_primary_alone, standby_is_promoted_by_mistake, archive_hangs_during_a_move],
 }

@@ -5,7 +5,6 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.State.Control;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -62,37 +61,10 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
         Ask("release");
         if (view.ReportOf(node)?.Membership is { Standby: true } or { Maintenance: true })
             await Console.Out.WriteLineAsync($"{name} starts on {node} when the node is online again.");
+        else if (await UntilAsync(() => Ask("phase") == "replicating", clone))
+            await Console.Out.WriteLineAsync($"{name} on {node} is replicating.");
         else
-            await AwaitReplicationAsync(group, clone, node, peers: [.. view.Members.Where(member => member != node)]);
-    }
-
-    /// <summary>One failed start may still be due to the hold. A second has a cause that waiting does not mend.</summary>
-    private async Task AwaitReplicationAsync(Group group, OcfResource clone, string node, List<string> peers)
-    {
-        var earlierFailure = OwnReportOf(group, peers)?.FailedAtUptimeMs ?? 0;
-        var failures = new HashSet<long>();
-        if (!await UntilAsync(Replicates, clone))
             throw new AgentException($"The new copy is in place, but {name} on {node} is not replicating yet. See status.");
-        await Console.Out.WriteLineAsync($"{name} on {node} is replicating.");
-
-        bool Replicates()
-        {
-            if (Ask("phase") == "replicating")
-                return true;
-            if (OwnReportOf(group, peers) is not { FailedAtUptimeMs: { } failedAt, Error: { } error } || failedAt <= earlierFailure)
-                return false;
-            failures.Add(failedAt);
-            if (failures.Count < 2)
-                return false;
-            throw new AgentException($"The new copy is in place, but {name} on {node} does not start: {error}\n"
-                + $"Fix the cause, then run: clusterportal-agent cleanup {group.Name}");
-        }
-    }
-
-    private GroupReport? OwnReportOf(Group group, List<string> peers)
-    {
-        var (view, node) = ActionWatch.Look(state, skipped: peers);
-        return view.ReportOf(node)?.Groups.FirstOrDefault(report => report.Group == group.Name);
     }
 
     private async Task<bool> TryRewindAsync(PostgresRebuild rebuild, OcfResource clone)
