@@ -74,7 +74,8 @@ public sealed class ServiceWatch
         var down = now.Groups.Where(group => group.IsWanted && IsDown(group)).ToList();
         _missing = (_answers ??= AnswersUnder(now.Status.Topology)).Look(now, age);
         var isWell = down is [] && !New(now).Any(IsLoss) && _missing is not { IsLost: true };
-        _failed.UnionWith(now.Groups.SelectMany(g => g.Reports).Where(HasFailed).Select(on => (on.Node, on.Report.Group)));
+        _failed.UnionWith(now.Groups.SelectMany(g => g.Reports).Where(on => HasFailed(now, on))
+            .Select(on => (on.Node, on.Report.Group)));
         if (_wellSince is not null && down.Exists(group => _failed.Any(one => one.Group == group.Name)) && ++_relapses > 1)
             return ServiceResult.Lost; // it starts, and dies again and again
         _wellSince = isWell ? _wellSince ?? age : null;
@@ -113,7 +114,14 @@ public sealed class ServiceWatch
 
     private bool IsDown(GroupView group) => PartsOf(group.Enabled.Resources).Except(Running(group)).Any(_expected.Contains);
 
-    private bool HasFailed((string Node, GroupReport Report) on) => on.Report.FailedAtUptimeMs > _before.ReportOf(on.Node)?.UptimeMs;
+    /// <summary>Whether the group has failed since the change. An agent that has restarted meanwhile counts its uptime anew.</summary>
+    private bool HasFailed(ClusterView now, (string Node, GroupReport Report) on)
+    {
+        if (_before.ReportOf(on.Node) is not { } earlier)
+            return false;
+        var changedAtMs = now.ReportOf(on.Node)?.Incarnation == earlier.Incarnation ? earlier.UptimeMs : 0;
+        return on.Report.FailedAtUptimeMs > changedAtMs;
+    }
 
     /// <summary>A wait, a stop or a node's first attempt to start is under way. Each ends within its own timeout.</summary>
     private bool IsBusy(ClusterView now, List<GroupView> down) =>

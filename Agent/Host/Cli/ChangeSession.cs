@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
@@ -70,6 +71,7 @@ internal sealed class ChangeSession
     {
         var printer = new Printer(Args.GetValue(Flags.Output) ?? "table");
         var output = printer.IsTable ? Console.Out : Console.Error;
+        using var rollout = new RolloutFollower(State, Args.GetValue(Flags.Timeout), Approval.IsStrict, _time);
         var result = await new MemberChange(_held, _members, HasShownPlan ? TextWriter.Null : output)
         {
             Approval = Approval,
@@ -80,8 +82,7 @@ internal sealed class ChangeSession
             MayStop = Verb == "stop",
             Action = action,
             Objections = planned => History.Objections(basis, planned),
-            Undo = Args.GetValue(Flags.NoWait) ? null
-                : new(State.Path, _members, Args.GetValue(Flags.Timeout), Approval.IsStrict, _time),
+            Rollout = Args.GetValue(Flags.NoWait) ? null : rollout,
         }.ApplyAsync(draft, _cancel);
         if (!printer.IsTable)
             printer.Print(result.Plan.Json, () => []);

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Daemon.Commands;
 using ClusterPortal.Agent.Host.Daemon.Loop;
 using ClusterPortal.Agent.Host.Daemon.Monitoring;
@@ -35,6 +36,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly DiskWatch _disk;
     private readonly LoopLifecycle _loop;
     private readonly RevisionFollower _revisions;
+    private readonly RolloutDriver _rollouts;
 
     public AgentDaemon(DaemonParts host)
     {
@@ -61,6 +63,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         // The ways in: the control socket, other members, monitoring and the portal.
         var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, host.Time);
         status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection];
+        _rollouts = new(host.State, () => Memory.Revision!, host.Time, log);
         Control = Commands(commands, status);
         _peers.Serve(Control.AnswerMember);
         View = new(status, _peers.NewClient(), _handovers);
@@ -97,6 +100,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _disk.Works = Replacement.RejoinIfWithdrawn;
         _disk.Start();
         Events.Open(handover?.Events);
+        if (Memory.IsStandalone)
+            _rollouts.Resume();
     }
 
     /// <summary>The last step of a shutdown, after the handover.</summary>
@@ -111,6 +116,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _rollouts.Dispose();
         _inspection.Dispose();
         _loop.Dispose();
         _peers.Dispose();
@@ -146,7 +152,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts,
                 _resources.Coordinated,
             _inspection.SupportFiles, () => Memory.Redactor, _health.Unserved, new(host.State, Memory, _revisions, status, relay),
-            new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time));
+            new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time), _rollouts);
     }
 
     private void EndObserving(CutOverCommands cutOver)

@@ -42,9 +42,17 @@ internal sealed class FailoverLoss(TrialBaseline before, ClusterView view, TimeS
             && !view.Status.Topology.Nodes.Any(node => node.Name == c.Node && node.Standby)
             && _reserves.Contains(TrialBaseline.Fault("standby", c.Node, one.Name))
             && before.Known?.Contains(TrialBaseline.Fault(c.Reason, c.Node), StringComparer.Ordinal) != true) == true
-        where view.Problems.Any(problem => problem.Code == ProblemCode.NoStandby && problem.Subject == one.Name)
+        where LacksStandby(one)
         let awaitsClone = updated.SelectMany(report => report.Groups)
             .Any(needed => needed.State == GroupState.Starting && one.Declared.Constraints.Any(c => c.Group == needed.Group))
         select new TrialFinding(awaitsClone ? FindingKind.Pending : FindingKind.Suspect,
             $"no other node can take over {one.Name} any more");
+
+    /// <summary>The status counts a failed node as a last resort. A rollout does not, since its revision caused the failure.</summary>
+    private bool LacksStandby(GroupView group)
+    {
+        if (view.Problems.Any(problem => problem.Code == ProblemCode.NoStandby && problem.Subject == group.Name))
+            return true;
+        return group is { EligibleNodes: 1, Owners.Count: > 0 } && group.Unfit.Any(candidate => candidate.Reason == "failed");
+    }
 }

@@ -22,6 +22,9 @@ internal sealed class PlacementReturn(IReadOnlyDictionary<string, string> owners
     /// <value>No harm is known and no move was announced, so only a group that fails its tests moves.</value>
     public bool IsCancellation { get; init; }
 
+    /// <value>The groups that an interrupted return may have pinned. They are pinned again, so that their release follows.</value>
+    public IReadOnlyList<string> OwnPins { get; init; } = [];
+
     public bool IsOver => _open.Count == 0;
 
     public List<Sentence> Findings { get; } = [];
@@ -45,6 +48,8 @@ internal sealed class PlacementReturn(IReadOnlyDictionary<string, string> owners
     private AgentCommand? Move(ClusterView view, string name, string home, TimeSpan age)
     {
         var group = view.Group(name);
+        if (group is not null && OwnPins.Contains(name, StringComparer.Ordinal) && (group.PinnedTo ?? home) == home)
+            return Pin(view, name, home, age);
         var isCurrent = group?.PlannedBy is { } coordinator && view.ReportOf(coordinator)!.RevisionNumber == revision;
         var isHome = view.OwnerOf(name) == home ? (group!.Plan?.Target ?? home) == home : isCurrent && group!.Plan!.Target == home;
         if (isHome || !view.IsReporting(home) || view.Status.Cluster.Revision > revision || age > LongestWait
@@ -54,8 +59,11 @@ internal sealed class PlacementReturn(IReadOnlyDictionary<string, string> owners
             return null;
         }
 
-        if (!isCurrent || !MayRun(group!, home))
-            return null;
+        return isCurrent && MayRun(group!, home) ? Pin(view, name, home, age) : null;
+    }
+
+    private AgentCommand Pin(ClusterView view, string name, string home, TimeSpan age)
+    {
         _pinnedUntil[name] = age + new Relocation(view, [name]).Within;
         return new(Guid.Empty, OperationKind.Move, name, home);
     }

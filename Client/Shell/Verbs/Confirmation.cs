@@ -8,8 +8,11 @@ namespace ClusterPortal.Client.Shell.Verbs;
 /// <summary>The last step of a change: waits until the nodes show whether service has survived it.</summary>
 internal static class Confirmation
 {
+    public const string Waiting = "Waiting until the nodes confirm that service goes on. --no-wait skips this.";
+
+    public static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(3);
 
     /// <param name="seconds">The user's limit, if any.</param>
     /// <returns>With the problems that have appeared.</returns>
@@ -22,17 +25,14 @@ internal static class Confirmation
             if (watch.Next(now, age) is { } result)
                 return (result, [.. watch.Reasons(now)]);
             if (age.TotalSeconds >= seconds)
-            {
-                throw new CliException(ExitCode.TimedOut, $"After {seconds} s, service is not confirmed. The change stays in force.")
-                {
-                    Details = [.. watch.Reasons(now)],
-                };
-            }
-
+                throw TimedOut(seconds.Value, watch.Reasons(now));
             if (!hasSaid && (hasSaid = age > QuietFor))
-                Terminal.Progress("Waiting until the nodes confirm that service goes on. --no-wait skips this.");
+                Terminal.Progress(Waiting);
         }
     }
+
+    public static CliException TimedOut(int seconds, IEnumerable<string> reasons) =>
+        new(ExitCode.TimedOut, $"After {seconds} s, service is not confirmed. The change stays in force.") { Details = [.. reasons] };
 
     public static string Line(ServiceResult result) => result switch
     {

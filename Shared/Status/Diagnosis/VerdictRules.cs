@@ -182,7 +182,7 @@ internal static class VerdictRules
     }
 
     private static bool AreOutOfService(ClusterStatus status, IReadOnlyList<string> nodes) =>
-        nodes.All(node => StandbyCause.Of(status, node) == StandbyCause.OutOfService);
+        nodes.Count > 0 && nodes.All(node => StandbyCause.Of(status, node) == StandbyCause.OutOfService);
 
     private static IEnumerable<(string, string)> DeadServices(ClusterProblem worst, List<string> all)
     {

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Standalone;

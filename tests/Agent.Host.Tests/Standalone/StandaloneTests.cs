@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Revisions;
-using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Shared.Topology;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Topology;
 

@@ -46,21 +46,28 @@ internal sealed partial class ChangeRun
     /// <summary>A node would roll the change back exactly if a client stays without a service whose stop was not announced.</summary>
     private void Apply(ClusterTopology draft)
     {
-        var watch = !IsOnNode ? null : new ServiceWatch(ClusterView.Of(StatusOnNode()),
-            new([], TopologyDiff.Compute(_portal.Topology, draft)) { Impacts = _planned.Impacts, Caveats = _planned.Caveats },
-            _portal.Revisions.Count + 1);
-        _portal.Apply(draft);
-        if (watch is not { IsNeeded: true })
+        var changes = TopologyDiff.Compute(_portal.Topology, draft);
+        var plan = new TopologyPlan([], changes) { Impacts = _planned.Impacts, Caveats = _planned.Caveats };
+        if (!IsOnNode || !new ServiceWatch(ClusterView.Of(StatusOnNode()), plan, _portal.Revisions.Count + 1).IsNeeded)
+        {
+            _portal.Apply(draft);
             return;
-        ServiceResult? result = null;
-        for (var began = _cluster.Elapsed; result is null; _cluster.Run(Rollout.LookEvery))
-            result = watch.Next(ClusterView.Of(StatusOnNode()), _cluster.Elapsed - began);
+        }
+
+        // The undo is left out, so that the clients show whether it was needed.
+        var result = new SimulatedMember(_cluster, _portal).RollOut(draft, StatusOnNode(), plan, until: progress => !progress.IsUndecided);
         Settle();
         var lost = _clients.Where(client => client.Node is null
             && !_planned.Impacts.Any(impact => impact.Effect == ImpactEffect.Stop && client.IsSubjectOf(impact))).ToList();
-        _story.Add($"  {result}");
+        _story.Add($"  {result.Phase}");
         var keepsDying = _clients.Exists(client => client.Gaps > 1);
-        if (result == ServiceResult.Unknown || (result == ServiceResult.Lost ? lost is [] && !keepsDying : lost.Count > 0))
-            throw new InvariantException($"the result is {result}, and these are not served: {string.Join(", ", lost)}");
+        var isRight = result.Phase switch
+        {
+            RolloutPhase.Confirmed => lost is [],
+            RolloutPhase.Undoing or RolloutPhase.Irreversible => lost.Count > 0 || keepsDying,
+            _ => false,
+        };
+        if (!isRight || result.MissesMember)
+            throw new InvariantException($"the result is {result.Phase}, and these are not served: {string.Join(", ", lost)}");
     }
 }

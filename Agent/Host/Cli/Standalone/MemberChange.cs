@@ -1,7 +1,10 @@
 using System.Runtime.InteropServices;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Agent.Operations.Rollouts;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
@@ -37,7 +40,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
     public Func<IReadOnlyList<TopologyChange>, IReadOnlyList<string>> Objections { get; init; } = _ => [];
 
     /// <value>Null: the change ends with its commit.</value>
-    public MemberUndo? Undo { get; init; }
+    public RolloutFollower? Rollout { get; init; }
 
     /// <returns>The plan, and the revision in force afterwards.</returns>
     public async Task<(ShownPlan Plan, RevisionEnvelope Revision)> ApplyAsync(ClusterTopology given, CancellationToken cancel)
@@ -65,13 +68,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         if (!MayStop)
             Approval.RefuseStops(shown);
         await Approval.ProceedAsync(shown);
-
-        // The operator's own session may run over the VIP. Its end must not keep a harmful change in force.
-        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
-        var next = Commit(commit, draft);
-        if (Undo is not null)
-            Print(await Undo.ConfirmAsync(held, next, ClusterView.Of(status), plan, cancel));
-        return (shown, next);
+        return (shown, await RollOutAsync(commit, draft, status, plan, cancel));
     }
 
     private static void Refuse(string? obstacle)
@@ -90,15 +87,44 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         return plan.Value!;
     }
 
-    private RevisionEnvelope Commit(MemberCommit commit, ClusterTopology draft)
+    private async Task<RevisionEnvelope> RollOutAsync(
+        MemberCommit commit, ClusterTopology draft, ClusterStatus status, TopologyPlan plan, CancellationToken cancel)
     {
-        var (next, stored, late) = commit.Commit(draft);
-        Print([$"Revision {next.Number} is on {string.Join(", ", stored)}. status shows the result, and rollback undoes it."]);
-        Print(held.Topology.Nodes.Where(old => draft.Nodes.All(node => node.Name != old.Name)).Select(removed =>
+        // The operator's own session may run over the VIP. Its end must not cut the commit short.
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
+        var next = commit.Sign(draft);
+        var before = ClusterView.Of(status);
+        var rollout = new ServiceWatch(before, plan, next.Number).IsNeeded ? Rollout : null;
+        rollout?.Start(RolloutStart.Of(next, held.Topology, status, plan));
+
+        var (stored, late) = commit.Commit(next, draft);
+        Report([$"Revision {next.Number} is on {string.Join(", ", stored)}. status shows the result, and rollback undoes it."]);
+        Report(held.Topology.Nodes.Where(old => draft.Nodes.All(node => node.Name != old.Name)).Select(removed =>
             $"{removed.Name} still has the cluster's keys, which give root on every node. Purge the agent's package there."));
+        if (rollout is not null)
+        {
+            var mayCutOff = new TopologyDelta(held.Topology, draft).Readdressed().Any(before.IsReporting);
+            var (isConfirmed, lines) = await rollout.FollowAsync(next.Number, mayCutOff, cancel);
+            Report(lines);
+            if (isConfirmed)
+                return next;
+        }
+
         return late.Count == 0 ? next : throw new AgentException(
             $"{string.Join(", ", late)} did not confirm revision {next.Number}. A node fetches it from any member that it hears. "
             + "If status there still shows the old one after ten seconds, stop its agent and run join --replace.");
+    }
+
+    private void Report(IEnumerable<string> lines)
+    {
+        try
+        {
+            Print(lines);
+        }
+        catch (IOException)
+        {
+            // The terminal has closed. Beside an older agent, this process still has to drive the rollout.
+        }
     }
 
     private void Print(IEnumerable<string> lines) => output.Write(string.Concat(lines.Select(line => Terminal.Safe(line) + "\n")));

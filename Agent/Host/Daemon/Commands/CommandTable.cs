@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Inspection.Readiness;
@@ -15,7 +16,7 @@ internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
     Replacement replacement, DraftChecker drafts, CoordinatedCopies copies, Func<IReadOnlyList<SupportFile>> supportFiles,
     Func<Redactor> secrets,
-    UnservedGroups unserved, MemberCommands members, ConnectionLister connections) : ICommandExecutor
+    UnservedGroups unserved, MemberCommands members, ConnectionLister connections, RolloutDriver rollouts) : ICommandExecutor
 {
     private readonly Row[] _rows =
     [
@@ -49,6 +50,7 @@ internal sealed class CommandTable(
         new(Members.HeldVerb, Member: members.Held),
         new(Members.StoreVerb, Member: members.Store),
         new(Members.AskVerb, Socket: call => members.Ask(call.Request, call.AsMember)),
+        new(RolloutDriver.Verb, Socket: call => rollouts.Answer(call.Request)),
         new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
         new(CutOverStep.Verb, Portal: cutOver.StepAsync, Socket: call => control.CutOver(call.Command),

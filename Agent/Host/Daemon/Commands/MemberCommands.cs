@@ -10,7 +10,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Daemon.Commands;
 
-/// <summary>The daemon's part in a change without a portal. The command line plans and signs it, in a process of its own.</summary>
+/// <summary>The daemon's part in a commit without a portal. The command line plans and signs it, in a process of its own.</summary>
 internal sealed class MemberCommands(
     StateDirectory state, AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay)
 {

@@ -26,10 +26,10 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
     /// <value>For sole-copy: when the handler started, in ticks of the boot clock. An earlier permission is not valid for it.</value>
     public long? Since { get; init; }
 
-    /// <value>For ask-members: what <see cref="Peers"/> are asked, as JSON.</value>
+    /// <value>For ask-members: what <see cref="Peers"/> are asked, as JSON. For rollout: what it starts from.</value>
     public string? Command { get; init; }
 
-    /// <value>For cut-over.</value>
+    /// <value>For cut-over and rollout.</value>
     public string? Step { get; init; }
 
     /// <value>For attribute: those of crm_attribute.</value>

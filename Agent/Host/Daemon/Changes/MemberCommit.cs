@@ -6,7 +6,7 @@ using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Host.Cli.Standalone;
+namespace ClusterPortal.Agent.Host.Daemon.Changes;
 
 /// <summary>What the database is to a portal: commits a draft against the revision that this node holds, on every member.</summary>
 internal sealed class MemberCommit
@@ -78,16 +78,20 @@ internal sealed class MemberCommit
             yield return $"{node} cannot fetch this revision. Run join there; if it has joined before, stop its agent and add --replace.";
     }
 
+    public RevisionEnvelope Sign(ClusterTopology draft)
+    {
+        var lineage = _edit.Next(draft, _agree);
+        return _held.SignNext(lineage.EditedAs, draft) with { Lineage = lineage };
+    }
+
     /// <summary>A removed node closes its paths, so it can neither decide nor confirm.</summary>
-    /// <returns>With the members that have stored it, and those that have not confirmed that.</returns>
-    public (RevisionEnvelope Revision, List<string> Stored, List<string> Late) Commit(ClusterTopology draft)
+    /// <returns>The members that have stored it, and those that have not confirmed that.</returns>
+    public (List<string> Stored, List<string> Late) Commit(RevisionEnvelope next, ClusterTopology draft)
     {
         if (_present.FindAll(member => Has(draft, member.Name)) is not [_, ..] staying)
             throw new AgentException("Nothing was changed. The topology keeps none of the members that answer.");
-        var lineage = _edit.Next(draft, _agree);
-        var next = _held.SignNext(lineage.EditedAs, draft) with { Lineage = lineage };
         var late = Store(next, draft, staying);
-        return (next, [.. staying.Select(member => member.Name).Except(late, StringComparer.Ordinal)], late);
+        return ([.. staying.Select(member => member.Name).Except(late, StringComparer.Ordinal)], late);
     }
 
     private static bool Has(ClusterTopology topology, string node) => topology.Nodes.Any(one => one.Name == node);

@@ -4,7 +4,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Host.Cli.Standalone;
+namespace ClusterPortal.Agent.Host.Daemon.Changes;
 
 /// <summary>All that makes a host a member of a cluster without a portal: its keys and a revision.</summary>
 /// <param name="signingKey">PKCS #8.</param>

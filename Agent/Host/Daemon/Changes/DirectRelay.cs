@@ -6,7 +6,7 @@ using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Host.Cli.Standalone;
+namespace ClusterPortal.Agent.Host.Daemon.Changes;
 
 /// <summary>Reaches the members on their unicast paths from a host that runs no agent yet.</summary>
 internal sealed class DirectRelay : IDisposable

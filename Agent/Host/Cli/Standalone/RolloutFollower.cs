@@ -1,0 +1,132 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using ClusterPortal.Agent.Host.Daemon.Changes;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Operations.Rollouts;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Shared.Status;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace ClusterPortal.Agent.Host.Cli.Standalone;
+
+/// <summary>Has the local agent run a rollout, and tells the operator its result.</summary>
+/// <param name="seconds">The user's limit for the wait, if any.</param>
+/// <param name="isStrict">A loss that cannot be undone fails the command too.</param>
+internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool isStrict, TimeProvider time) : IDisposable
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Long enough for a restart of the local agent, and for it to fetch a revision.</summary>
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(10);
+
+    private ControlRequest _request = new(RolloutDriver.Verb);
+    private RolloutProgress _progress = RolloutProgress.Initial;
+    private RolloutDriver? _ownDriver;
+    private PosixSignalRegistration? _interrupt;
+
+    /// <summary>Called before the commit, so that no revision is ever unwatched. From now on, Ctrl-C keeps the change.</summary>
+    public void Start(RolloutStart start)
+    {
+        _request = _request with { Target = start.Hash };
+        var json = JsonSerializer.Serialize(start, RolloutJson.Default.RolloutStart);
+        var starting = _request with { Step = RolloutDriver.StartStep, Command = json };
+        if (!TryAsk(starting))
+        {
+            // An agent before 0.6.0 runs no rollouts.
+            _ownDriver = new RolloutDriver(state, () => JoinSecret.Of(state).Revision, time, NullLogger.Instance) { IsStored = false };
+            TryAsk(starting);
+        }
+
+        _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => TryAsk(_request with { Step = RolloutDriver.KeepStep }));
+    }
+
+    /// <param name="mayCutOff">The change gives a member other heartbeat addresses.</param>
+    /// <returns>Whether every member has confirmed service, and lines for the user.</returns>
+    /// <exception cref="CliException">Service was lost, or the user's time is over.</exception>
+    public async Task<(bool IsConfirmed, IEnumerable<string> Lines)> FollowAsync(long revision, bool mayCutOff, CancellationToken cancel)
+    {
+        await WaitAsync(cancel);
+        return (_progress.Phase == RolloutPhase.Confirmed, Conclude(revision, mayCutOff));
+    }
+
+    public void Dispose()
+    {
+        _interrupt?.Dispose();
+        _ownDriver?.Dispose();
+    }
+
+    private async Task WaitAsync(CancellationToken cancel)
+    {
+        var began = time.GetTimestamp();
+        var heardAt = began;
+        var hasSaid = false;
+        while (time.GetElapsedTime(heardAt) < LongestSilence)
+        {
+            var age = time.GetElapsedTime(began);
+            var request = age.TotalSeconds >= seconds ? _request with { Step = RolloutDriver.KeepStep } : _request;
+            if (TryAsk(request) && _progress.Phase != RolloutPhase.Committing)
+                heardAt = time.GetTimestamp();
+            if (_progress is { IsOver: true } or { IsUndecided: true, MissesMember: true })
+                return;
+            if (!hasSaid && age > Confirmation.QuietFor)
+            {
+                Terminal.Progress(Confirmation.Waiting);
+                hasSaid = true;
+            }
+
+            await Task.Delay(Pause, time, cancel);
+        }
+    }
+
+    private string[] Conclude(long revision, bool mayCutOff)
+    {
+        var reasons = _progress.Reasons;
+        if (_progress.Phase == RolloutPhase.Kept && seconds is { } limit)
+            throw Confirmation.TimedOut(limit, reasons);
+        if (_progress.Phase == RolloutPhase.Irreversible)
+            return Lasting(RolloutWords.Loss(revision, _progress));
+        if (RolloutWords.HasLostService(_progress))
+        {
+            throw new CliException(ExitCode.Failed, RolloutWords.Loss(revision, _progress))
+            {
+                Details = [.. reasons, "To keep such a change, apply it with --no-wait."],
+            };
+        }
+
+        var problems = reasons.Select(reason => "New problem: " + reason);
+        if (_progress.Phase == RolloutPhase.Confirmed)
+            return [Confirmation.Line(ServiceResult.Confirmed), .. problems];
+        if (mayCutOff && reasons.Count > 0)
+            return Lasting("A member has not answered since the heartbeat paths changed, which risks split-brain. Check the firewalls.");
+        string[] unknown = [Confirmation.Line(ServiceResult.Unknown), .. problems];
+        if (_progress.IsOver || _ownDriver is not null)
+            return unknown;
+        return [.. unknown, "If all members answer within a minute and a service has ended, the agent still rolls the change back."];
+    }
+
+    private string[] Lasting(string harm)
+    {
+        if (isStrict)
+            throw new CliException(ExitCode.Failed, harm) { Details = _progress.Reasons };
+        return ["warning: " + harm, .. _progress.Reasons];
+    }
+
+    private bool TryAsk(ControlRequest request)
+    {
+        try
+        {
+            var answer = _ownDriver?.Answer(request) ?? ControlClient.Ask(state.Path, request);
+            if (answer.Ok)
+                _progress = JsonSerializer.Deserialize(answer.Text!, RolloutJson.Default.RolloutProgress)!;
+            return answer.Ok;
+        }
+        catch (AgentException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Operations.Rollouts;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Daemon.Changes;
+
+/// <summary>Carries out a rollout's steps through the control socket, where they take turns with the operators' commands.</summary>
+internal sealed class RolloutMember(StateDirectory state, Func<RevisionEnvelope> held, Action<RolloutProgress> store) : IRolloutMember
+{
+    private readonly Members _members = Members.ThroughAgent(state.Path);
+
+    public RevisionEnvelope Held => held();
+
+    public IReadOnlyList<NodeReport> Reports(IReadOnlyList<string> nodes)
+    {
+        try
+        {
+            return _members.Reports(nodes);
+        }
+        catch (AgentException)
+        {
+            return []; // the agent starts or restarts
+        }
+    }
+
+    public CommandResult Commit(RevisionEnvelope replaced, ClusterTopology topology) => Try(() =>
+    {
+        var commit = new MemberCommit(JoinSecret.Of(state).With(replaced), _members);
+        if (commit.Obstacle(topology, without: null) is { } obstacle)
+            throw new AgentException(obstacle);
+        commit.Commit(commit.Sign(topology), topology);
+    });
+
+    public CommandResult Send(AgentCommand command) =>
+        Try(() => ControlClient.Ask(state.Path, new ControlRequest(command.Verb, command.Group, command.Target)));
+
+    public void Store(RolloutProgress progress) => store(progress);
+
+    private static CommandResult Try(Action step)
+    {
+        try
+        {
+            step();
+            return new CommandResult(Ok: true);
+        }
+        catch (AgentException e)
+        {
+            return new CommandResult(Ok: false, e.Message);
+        }
+    }
+}
