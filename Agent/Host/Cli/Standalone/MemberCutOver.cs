@@ -29,8 +29,11 @@ internal sealed class MemberCutOver(JoinSecret held, string self, Members local,
         try
         {
             var commit = new MemberCommit(held, local);
-            return commit.Obstacle(merged, without: []) is { } obstacle ? throw new AgentException(obstacle)
-                : commit.Commit(merged).Revision.Number;
+            if (commit.Obstacle(merged, without: []) is { } obstacle)
+                throw new AgentException(obstacle);
+            var next = commit.Sign(merged);
+            commit.Commit(next, merged);
+            return next.Number;
         }
         catch (AgentException e)
         {
