@@ -54,7 +54,6 @@ public static class DataServices
         services.AddSingleton<IPasswordHasher<Account>, PasswordHasher<Account>>();
         services.Configure<PasswordHasherOptions>(o => o.IterationCount = 210_000); // OWASP ASVS 5.0, appendix C: PBKDF2-HMAC-SHA512
         services.AddSingleton<Database>();
-        services.AddHostedService<DatabaseWatch>();
         services.AddSingleton<DatabaseFailureLog>();
         services.AddSingleton<Replica>();
         services.AddSingleton<ReplicaStore>();

@@ -6,6 +6,7 @@ using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Api.OpenApi;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Drills;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
@@ -49,7 +50,7 @@ public static class PortalServices
         services.AddSingleton<ReportReceiver>();
         services.AddHostedService(s => s.GetRequiredService<ReportReceiver>());
         services.AddHostedService<Ticker>();
-        services.AddHostedService<Retention>();
+        AddDatabaseUpkeep(services);
         AddAgents(services);
         services.AddSingleton<PortalEvents>();
         services.AddHostedService(s => s.GetRequiredService<PortalEvents>());
@@ -75,6 +76,12 @@ public static class PortalServices
         services.AddAntiforgery(o => o.Cookie.Name = "clusterportal-form");
         MetricsExport.Add(services);
         ApiDescription.Add(services);
+    }
+
+    private static void AddDatabaseUpkeep(IServiceCollection services)
+    {
+        services.AddHostedService<Retention>();
+        services.AddHostedService<DatabaseWatch>();
     }
 
     private static void AddAgents(IServiceCollection services)
