@@ -69,7 +69,7 @@ public sealed class UnattendedRolloutTests : IDisposable
     /// <summary>Returns the process id of the command, which still waits.</summary>
     private int CommitBrokenStart(string conditions = "")
     {
-        var start = $"[timeout, '60', sh, -c, 'until test -e {Pair.PathOf("fail")}; do sleep 0.1; done; false']";
+        var start = $"[/usr/bin/timeout, '60', sh, -c, 'until test -e {Pair.PathOf("fail")}; do sleep 0.1; done; false']";
         var resource = $"  - {{ kind: command, name: app, start: {start}, stop: [/bin/true], monitor: [/bin/false] }}\n";
         var broken = Pair.Command(1, "export").Replace("  resources:\n", $"{conditions}  resources:\n{resource}");
         File.WriteAllText(Pair.PathOf("edit.yaml"), broken);

@@ -21,7 +21,8 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
           pg_size_bytes(current_setting('wal_segment_size')), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
           current_setting('recovery_min_apply_delay') <> '0'
         from pg_control_system(), current_setting('synchronous_standby_names') names;
-        select state = 'streaming', sync_state, replay_lsn, application_name from pg_stat_replication where pid <> pg_backend_pid() limit 40;
+        select state = 'streaming', sync_state, replay_lsn, application_name from pg_stat_replication
+        where pid <> pg_backend_pid() limit 40;
         """;
 
     /// <summary>A standby needs each of these at least as high as its primary. The second name is that of pg_controldata.</summary>
