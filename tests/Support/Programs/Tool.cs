@@ -7,6 +7,9 @@ namespace ClusterPortal.Tests.Support;
 /// </summary>
 public static class Tool
 {
+    /// <summary>ip(8) looks at every namespace to name a link's peer. It prints this for one that another test has half made.</summary>
+    private const string AboutOtherNamespace = "Error: Peer netns reference is invalid.\n";
+
     public static string Run(string program, params IReadOnlyList<string> arguments) => Feed("", program, arguments);
 
     /// <param name="input">For its standard input.</param>
@@ -36,7 +39,8 @@ public static class Tool
     /// <summary>A shell line in a network namespace. Its errors are part of its output.</summary>
     /// <param name="wrapper">Words before the shell.</param>
     public static string InNamespace(string space, string line, params IReadOnlyList<string> wrapper) =>
-        Run("ip", ["netns", "exec", space, .. wrapper, "sh", "-ec", "exec 2>&1; " + line]);
+        Run("ip", ["netns", "exec", space, .. wrapper, "sh", "-ec", "exec 2>&1; " + line])
+            .Replace(AboutOtherNamespace, "", StringComparison.Ordinal);
 
     /// <summary>Commands of ip(8) in one process, which matters where starting one is slow.</summary>
     /// <param name="space">Null: the caller's network namespace.</param>
