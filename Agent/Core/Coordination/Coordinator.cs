@@ -39,7 +39,7 @@ internal sealed class Coordinator
         _report = new PlanReport(step, cluster, self, quorum, _wakeUp);
         Forecasts = new CloneForecasts(cluster, members, _report);
         var planner = new ViewPlanner(step, cluster, self, peers, members, Moves, _wakeUp);
-        var currentCopies = new CurrentCopies(cluster, peers, views, replicas);
+        var currentCopies = new CurrentCopies(cluster, peers, views, replicas, attributes);
         _newTerm = () =>
         {
             var proof = new StopProof(step, cluster, self, peers, quorum, views, grants, fencer, removed, watchdogs, listening, _wakeUp);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
@@ -7,9 +8,10 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Coordination;
 
-/// <summary>Reads from the members' replica records which copies a group may promote.</summary>
+/// <summary>Reads from the members' replica and primary records which copies a group may promote.</summary>
 /// <param name="own">This node's replica records.</param>
-internal sealed class CurrentCopies(ClusterConfig cluster, PeerTable peers, ViewAgreement views, Func<ImmutableArray<ReplicaEntry>> own)
+internal sealed class CurrentCopies(
+    ClusterConfig cluster, PeerTable peers, ViewAgreement views, Func<ImmutableArray<ReplicaEntry>> own, Func<AttributeTable> attributes)
 {
     private (ClusterTopology? Topology, IReadOnlyList<ReplicatedDisk> Disks) _declared;
 
@@ -35,6 +37,14 @@ internal sealed class CurrentCopies(ClusterConfig cluster, PeerTable peers, View
         }
 
         return found;
+    }
+
+    /// <summary>The last primaries of the group's databases that are no members, and whose data would survive a power cycle.</summary>
+    public NodeSet LostPrimaries(Group group)
+    {
+        var records = group.Resources.OfType<PrimaryResource>().Select(role => PrimaryRecord.In(attributes(), role.Of));
+        var onDisk = records.OfType<PrimaryRecord>().Where(record => !record.IsInMemory);
+        return IndexesOf(onDisk.Select(record => record.Node)) - views.Accepted.Members;
     }
 
     private NodeSet IndexesOf(IEnumerable<string> names) =>

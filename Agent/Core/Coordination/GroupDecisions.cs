@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Fencing;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
@@ -115,11 +116,13 @@ internal sealed class GroupDecisions(
     /// <summary>No start is planned, so nothing else would fence a lost node that has the only current copy.</summary>
     private Wait AwaitCandidate(GroupInView group)
     {
+        foreach (var primary in currentCopies.LostPrimaries(group.Declared))
+            proof.PowerCycle(primary, FenceReason.Unresponsive);
         var shortage = currentCopies.Of(group.Name);
         if (shortage is not { AreLost: true })
             return new Wait(WaitReason.NoCandidate) { Copies = shortage };
         foreach (var other in shortage.Current)
-            proof.PowerCycle(other);
+            proof.PowerCycle(other, FenceReason.CurrentCopy);
         return For(WaitReason.NoCandidate, cluster.Best(shortage.Current)) with { Copies = shortage };
     }
 

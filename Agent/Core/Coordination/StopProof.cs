@@ -103,7 +103,7 @@ internal sealed class StopProof(
     }
 
     /// <summary>Restarts a lost node whose return alone can end an outage. Not one that is away on purpose, or still sends.</summary>
-    public void PowerCycle(int other)
+    public void PowerCycle(int other, FenceReason reason)
     {
         var peer = peers[other];
         if (cluster.Declared(other) is not { Maintenance: false, Standby: false } || !cluster.IsRestartedByFencing(other)
@@ -115,7 +115,7 @@ internal sealed class StopProof(
         if (Instant.Max(silentAt, GrantsExpireAt(other)) is var due && due > step.Now)
             wakeUp.By(due);
         else
-            fencer.FenceOnce(other, FenceReason.CurrentCopy);
+            fencer.FenceOnce(other, reason);
     }
 
     private Wait? Listens(string? group = null)

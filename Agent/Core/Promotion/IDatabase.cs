@@ -71,7 +71,11 @@ public enum ServerCondition
 }
 
 /// <param name="Complaint">The server's own words about a refused connection or its settings; empty if it has none.</param>
-public sealed record ServerAnswer(ServerCondition Condition, string Complaint = "");
+public sealed record ServerAnswer(ServerCondition Condition, string Complaint = "")
+{
+    /// <value>A server in memory has said nothing at all, not even that it is busy.</value>
+    public bool HasTimedOut { get; init; }
+}
 
 /// <param name="Reading">What a copy that does not run has at least. That cannot show that it is too far behind.</param>
 public sealed record ControlFile(CopyReading? Reading, bool WasShutDown, bool CrashedAsPrimary);

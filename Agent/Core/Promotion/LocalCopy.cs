@@ -210,7 +210,9 @@ internal sealed class LocalCopy
     /// <returns>False: only the OCF agent can stop it.</returns>
     public async Routine<bool> TryKill()
     {
-        if (Host.Database is not { } database || !await database.Kill())
+        if (Host.Database is not { } database || !await ServerKill.IsNeeded(database))
+            return false;
+        if (!await database.Kill())
             return false;
         _proof.OnSeen(ResourceCondition.Stopped);
         _tenure.Release();

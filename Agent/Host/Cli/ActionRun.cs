@@ -146,6 +146,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
                 return;
             var end = await watch.FollowAsync(step, applied.Revision.Number, cancel);
             step = step.Afterwards(end, false);
+            if (step is null)
+                Terminal.Lines(RolloutFollower.NewProblems(watch.ProblemsSinceStart(end)));
         }
     }
 

@@ -76,6 +76,9 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         _ => Task.CompletedTask,
     };
 
+    public IEnumerable<string> ProblemsSinceStart(ClusterStatus now) =>
+        new ServiceWatch(before, new([], []), now.Cluster.Revision).Reasons(ClusterView.Of(now));
+
     public static (ClusterView View, string Node) Look(string state, List<string> skipped)
     {
         var answer = ControlClient.Ask(state, new("snapshot") { Peers = skipped });

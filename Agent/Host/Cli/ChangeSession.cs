@@ -71,7 +71,10 @@ internal sealed class ChangeSession
     {
         var printer = new Printer(Args.GetValue(Flags.Output) ?? "table");
         var output = printer.IsTable ? Console.Out : Console.Error;
-        using var rollout = new RolloutFollower(State, Args.GetValue(Flags.Timeout), Approval.IsStrict, _time);
+        using var rollout = new RolloutFollower(State, Args.GetValue(Flags.Timeout), Approval.IsStrict, _time)
+        {
+            IsStepOfAction = action is not null,
+        };
         var result = await new MemberChange(_held, _members, HasShownPlan ? TextWriter.Null : output)
         {
             Approval = Approval,

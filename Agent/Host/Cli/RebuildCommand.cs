@@ -64,7 +64,15 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
         else if (await UntilAsync(() => Ask("phase") == "replicating", clone))
             await Console.Out.WriteLineAsync($"{name} on {node} is replicating.");
         else
-            throw new AgentException($"The new copy is in place, but {name} on {node} is not replicating yet. See status.");
+            throw new AgentException($"The new copy is in place, but {name} on {node} is not replicating yet. {Cause(group, node)}");
+    }
+
+    /// <summary>The error of a failed start has the server's own words.</summary>
+    private string Cause(Group clones, string node)
+    {
+        var report = ActionWatch.Look(state, []).View.ReportOf(node);
+        var error = report?.Groups.FirstOrDefault(group => group.Group == clones.Name)?.Error;
+        return error is null ? "See status." : $"Its start has failed: {error}";
     }
 
     private async Task<bool> TryRewindAsync(PostgresRebuild rebuild, OcfResource clone)

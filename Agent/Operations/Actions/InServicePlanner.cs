@@ -15,8 +15,8 @@ internal sealed class InServicePlanner(ClusterView before, string node)
             Why = $"{node} is back in service",
             Change = topology => ServiceEdits.Return(topology, node),
             Withdrawal = Withdrawal,
-            WaitsFor = now => WaitsForNode(ClusterView.Of(now)) ?? relocation.WaitsFor(now),
-            Failure = relocation.Failure,
+            WaitsFor = now => WaitsForNode(ClusterView.Of(now)) ?? relocation.WaitsFor(now) ?? WaitsForCopies(ClusterView.Of(now)),
+            Failure = now => relocation.Failure(now) ?? HeldCopy(ClusterView.Of(now)),
             Findings = now => relocation.Findings(now).Concat(LeftAsItWas(ClusterView.Of(now))),
             ThroughWithin = relocation.Within,
         };
@@ -37,10 +37,30 @@ internal sealed class InServicePlanner(ClusterView before, string node)
             .Select(one => DrainProgress.UntilUsed(view, one)).FirstOrDefault(wait => wait is not null);
     }
 
+    /// <summary>Without this standby, taking the next node out could stop all commits.</summary>
+    private Sentence? WaitsForCopies(ClusterView view) => ReturningCopies(view)
+        .Where(copy => copy.State is "stopped" or "starting" or "behind")
+        .Select(copy => (Sentence)$"{copy.Resource} on {node} is not replicating yet").FirstOrDefault();
+
+    private Sentence? HeldCopy(ClusterView view) => ReturningCopies(view).Where(copy => copy.State == "needs-rebuild")
+        .Select(copy => (Sentence)$"{node} is back, but its copy of {copy.Resource} needs a rebuild. See status.").FirstOrDefault();
+
+    /// <summary>The node's database copies that have a primary to follow.</summary>
+    private IEnumerable<CopyView> ReturningCopies(ClusterView view)
+    {
+        if (view.ReportOf(node) is not { Membership.Maintenance: false } report || IsInStandby(view))
+            return [];
+        var primaries = view.Reports.SelectMany(other => other.Copies ?? []).Where(copy => copy.Primary).ToList();
+        return CopyView.On(view, report).Where(copy => primaries.Exists(primary => primary.Resource == copy.Resource));
+    }
+
+    private bool IsInStandby(ClusterView view) =>
+        view.ReportOf(node)?.Membership.Standby == true || view.Status.Topology.Nodes.Any(one => one.Name == node && one.Standby);
+
     private IEnumerable<Sentence> LeftAsItWas(ClusterView view)
     {
         var topology = view.Status.Topology;
-        if (view.ReportOf(node)?.Membership.Standby == true || topology.Nodes.Any(one => one.Name == node && one.Standby))
+        if (IsInStandby(view))
             yield return $"{node} stays in standby, because out-of-service did not set that.";
         foreach (var drained in ServiceServer.On(topology, node).Where(one => one.Server.Drain))
             yield return $"{drained.Name} stays drained, because out-of-service did not drain it.";

@@ -10,11 +10,18 @@ internal static class CopyRules
     private static readonly string[] Codes = [NodeWarning.NoCurrentCopy, NodeWarning.CopyNeedsRebuild, NodeWarning.CopyBehind];
 
     /// <summary>Also on a node in standby, and while a copy connects to a new primary: it warns only if that takes long.</summary>
-    public static bool Explains(ClusterView view, NodeReport? report, GroupView group, string? resource) =>
-        report is not null && group.Declared.Resources.FirstOrDefault(r => r.Name == resource) is { } found && CloneOf(found) is { } clone
-        && (Array.Exists(Codes, code => WarningDescriptors.Names(report.Warnings, code, clone))
-            || (found is PrimaryResource && CopyView.On(view, report).Any(copy => copy.Resource == clone
-                && (copy.State == "behind" || (copy.State == "stopped" && report.Membership.Standby)))));
+    public static bool Explains(ClusterView view, NodeReport? report, GroupView group, string? resource)
+    {
+        var found = group.Declared.Resources.FirstOrDefault(r => r.Name == resource);
+        if (report is null || found is null || CloneOf(found) is not { } clone)
+            return false;
+        if (Array.Exists(Codes, code => WarningDescriptors.Names(report.Warnings, code, clone)))
+            return true;
+        if (found is not PrimaryResource)
+            return false;
+        var isStandby = report.Membership.Standby || view.Status.Topology.Nodes.Any(node => node.Name == report.Node && node.Standby);
+        return CopyView.On(view, report).Any(copy => copy.Resource == clone && (isStandby || copy.State == "behind"));
+    }
 
     /// <summary>Such a copy has no score. The problem of its own group says why it does not run.</summary>
     public static bool IsRoleOfStoppedCopy(ClusterView view, NodeReport report, GroupView group, string resource) =>
@@ -81,7 +88,7 @@ internal static class CopyRules
     /// <summary>Names <c>rebuild</c> only where that command would not refuse.</summary>
     public static Sentence RemedyOfHeldCopy(ClusterView view, string warning)
     {
-        if (warning.EndsWith(": it is being rebuilt", StringComparison.Ordinal))
+        if (KeyedText.Of(warning) is { } message && Contains(message, "database.rebuilding"))
             return ProblemRemedies.Wait;
         var clone = WarningDescriptors.Of(warning).ItemOf(warning) ?? "";
         if (Choices(view, clone).FirstOrDefault() is { } choice)
@@ -92,6 +99,9 @@ internal static class CopyRules
         return $"A rebuild needs a primary, and {clone} has none. Start the other copies, and wait for their comparison. "
             + $"If no node has the data, restore a backup on one.";
     }
+
+    private static bool Contains(KeyedMessage message, string key) =>
+        message.Key == key || (message.Args ?? []).Any(argument => Contains(argument, key));
 
     /// <summary>The remedies of the nodes that ask an operator to choose the next primary.</summary>
     private static IEnumerable<Sentence> Choices(ClusterView view, string clone) => view.Reports.SelectMany(report => report.Warnings)

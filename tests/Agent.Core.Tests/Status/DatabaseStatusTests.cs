@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -112,6 +113,25 @@ public sealed class DatabaseStatusTests
         var risks = ReadinessCheck.Of(status, status.Topology).Risks.Where(risk => risk.Failure == ReadinessRisk.Node);
 
         Assert.Equal(expected, string.Join(", ", risks.Select(risk => $"{risk.Name} {risk.Reason}")));
+    }
+
+    [Fact]
+    public void In_service_ends_when_the_copy_replicates()
+    {
+        var plan = new InServicePlanner(After("standby host3; after 5 s; the database of host3 needs 8 s to start"), "host3").Plan();
+
+        Assert.Equal("db on host3 is not replicating yet", plan.WaitsFor(After("online host3; after 3 s").Status)?.ToString());
+        Assert.Null(plan.WaitsFor(After("after 30 s").Status));
+    }
+
+    [Fact]
+    public void In_service_fails_for_a_copy_that_cannot_follow()
+    {
+        var before = After("somebody promotes the database on host3; after 10 s; standby host3; after 5 s");
+
+        var failure = new InServicePlanner(before, "host3").Plan().Failure(After("online host3; after 5 s").Status);
+
+        Assert.Contains("needs a rebuild", failure?.ToString(), StringComparison.Ordinal);
     }
 
     private static string Warnings(ClusterView view) =>

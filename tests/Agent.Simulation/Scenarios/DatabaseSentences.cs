@@ -55,11 +55,13 @@ internal static class DatabaseSentences
     private static void OnEach(Stage stage, string nodes, Action<SimulatedServer> change) =>
         Array.ForEach(Words.List(nodes), node => change(On(stage, node)));
 
-    /// <summary>The operator repeats a command that is refused, or whose agent ends before it answers.</summary>
+    /// <summary>Where a crash point may kill an agent under the command, the operator repeats it.</summary>
     private static void Accept(Stage stage, Machine machine)
     {
         var isAccepted = false;
         _ = machine.Copy?.Core.Repairs.Accept().Then(answer => isAccepted = answer.Ok);
+        if (stage.Cluster.BeforeWork is null)
+            return;
         stage.Cluster.Scheduler.After(TimeSpan.FromSeconds(5), () =>
         {
             if (!isAccepted && stage.Cluster.Database!.Primary is null)

@@ -28,6 +28,11 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
     private RolloutDriver? _ownDriver;
     private PosixSignalRegistration? _interrupt;
 
+    /// <value>The change is a step of an action, which goes on. A problem of this moment may be gone at its end.</value>
+    public bool IsStepOfAction { get; init; }
+
+    public static IEnumerable<string> NewProblems(IEnumerable<string> reasons) => reasons.Select(reason => "New problem: " + reason);
+
     /// <summary>Called before the commit, so that no revision is ever unwatched. From now on, Ctrl-C keeps the change.</summary>
     public void Start(RolloutStart start)
     {
@@ -97,7 +102,7 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
             };
         }
 
-        var problems = reasons.Select(reason => "New problem: " + reason);
+        var problems = IsStepOfAction ? [] : NewProblems(reasons);
         if (_progress.Phase == RolloutPhase.Confirmed)
             return [Confirmation.Line(ServiceResult.Confirmed), .. problems];
         if (mayCutOff && reasons.Count > 0)

@@ -24,7 +24,7 @@ internal static class OffloadedDatabase
 
         public Routine<ServerAnswer> Ask(TimeSpan longest) => thread.Offload(() => server.Ask(longest));
 
-        public Routine<bool> Kill() => thread.Offload(server.KillIfHung);
+        public Routine<bool> Kill() => thread.Offload(server.Kill);
 
         public IEnumerable<AttributeValue> Endorse(string node) => [];
     }

@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
@@ -69,13 +70,15 @@ internal sealed class PostgresReplay(PostgresServer server)
     private CopyReading? AwaitEndOfLog(Instant until)
     {
         var reader = new PostgresReader(server, HiddenPort);
-        while (true)
+        CopyReading? reading = null;
+        Polling.Until(HasEnded, until - LeaseClock.Now, TimeSpan.FromMilliseconds(100));
+        return reading;
+
+        bool HasEnded()
         {
-            var reading = reader.Read(out var isDelayed);
+            reading = reader.Read(out var isDelayed);
             var isReplaying = reading is null or { IsRecovering: true, WriteObstacle: null };
-            if (!isReplaying || isDelayed || LeaseClock.Now >= until || server.Processes.AreGone)
-                return reading;
-            Thread.Sleep(100);
+            return !isReplaying || isDelayed || server.Processes.AreGone;
         }
     }
 

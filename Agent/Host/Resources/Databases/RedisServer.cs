@@ -38,21 +38,14 @@ internal sealed class RedisServer(OcfResource clone)
             return new(ServerCondition.Refusing, refusal);
         // A full server may also close the connection before its refusal is read, and one that runs a long script says BUSY.
         var isGone = query.Missing || said.Contains("Could not connect", StringComparison.Ordinal);
-        return new(isGone ? ServerCondition.Failed : ServerCondition.Silent);
+        return new(isGone ? ServerCondition.Failed : ServerCondition.Silent) { HasTimedOut = query is { ExitCode: null, Missing: false } };
     }
 
-    /// <summary>Each action of the OCF agent would wait for it until its timeout. A server that answers gets to save its data.</summary>
-    /// <returns>True: it hung, and has ended.</returns>
-    public bool KillIfHung()
+    /// <inheritdoc cref="IDatabase.Kill"/>
+    public bool Kill()
     {
         var file = Path.Combine(RunFolder, Parameter("pidfile_name", "redis-server.pid"));
-        var query = Query(Patience);
-        var hangs = query is { ExitCode: null, Missing: false };
-        // Redis refuses to exit while it cannot save, and a failed stop would fence the node.
-        var cannotExit = Parse(query.Output) is { IsPrimary: false, WriteObstacle: not null };
-        if (!(hangs || cannotExit)
-            || !int.TryParse(PromotableCopies.Read(file), provider: null, out var process)
-            || !Runs(process))
+        if (!int.TryParse(PromotableCopies.Read(file), provider: null, out var process) || !Runs(process))
             return false;
         ProcessSignal.Send(process, Signal.Kill);
         return Polling.Until(() => !Runs(process), Patience, TimeSpan.FromMilliseconds(50));
