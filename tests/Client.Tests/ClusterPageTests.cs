@@ -121,7 +121,7 @@ public sealed class ClusterPageTests : Circuit
         var page = Press(Visit("nodes"), "#nodes tbody tr:first-child", "Take out of service…");
 
         Assert.True(page.Find(Primary).HasAttribute("disabled"));
-        Assert.Contains("could not be switched off", page.Find("dialog").TextContent);
+        Assert.Contains("would not be safe to switch off", page.Find("dialog").TextContent);
     }
 
     [Fact]
