@@ -217,6 +217,16 @@ public sealed class LiveCluster : IDisposable
         }
     }
 
+    /// <summary>The snapshot under the newest revision. That of a watched cluster can lag behind one that was just saved.</summary>
+    internal ClusterStatus Current()
+    {
+        var snapshot = Snapshots.Now;
+        var head = Head;
+        if (snapshot.Cluster.Revision == head.Info.Revision)
+            return snapshot;
+        return snapshot with { Cluster = head.Info, Topology = Secrets.Hide(head.Topology) };
+    }
+
     public void Dispose()
     {
         lock (_gate)

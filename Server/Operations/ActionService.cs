@@ -150,18 +150,16 @@ public sealed class ActionService(
     {
         for (var until = time.GetUtcNow() + plan.ThroughWithin; ; await run.PauseAsync(LookEvery))
         {
-            // The snapshot of a watched cluster can lag behind the revision that was just saved.
-            var now = WithRevision(cluster.Snapshots.Now, cluster.Head);
-            if (plan.Withdrawal(now) is { } withdrawal)
+            var now = cluster.Current();
+            var step = plan.Next(now);
+            if (step is ActionStep.Withdrawn(var withdrawal))
             {
                 run.Step(InCluster, OperationState.Cancelled, withdrawal);
                 throw new OperationWithdrawnException(withdrawal);
             }
 
-            if (plan.Failure(now) is { } failure)
-                return (now, failure);
-            if (plan.WaitsFor(now) is not { } waiting)
-                return (now, null);
+            if (step is not ActionStep.Waiting(var waiting))
+                return (now, (step as ActionStep.Failed)?.Reason);
             run.Step(InCluster, OperationState.Running, waiting);
             if (time.GetUtcNow() > until)
                 throw new OperationFailedException(plan.ThroughWithin < TimeSpan.FromHours(1)
@@ -169,10 +167,6 @@ public sealed class ActionService(
                     : $"The action was requested but has not finished after {plan.ThroughWithin.TotalHours:0} hours: {waiting}.");
         }
     }
-
-    private static ClusterStatus WithRevision(ClusterStatus snapshot, ClusterHead head) => snapshot.Cluster.Revision == head.Info.Revision
-        ? snapshot
-        : snapshot with { Cluster = head.Info, Topology = Secrets.Hide(head.Topology) };
 
     /// <summary>Every agent is asked, whatever the others say; one that fails makes the whole fail.</summary>
     private async Task AskAsync(OperationRun run, ActionPlan plan)

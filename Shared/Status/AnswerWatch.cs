@@ -3,7 +3,11 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Status;
 
 /// <param name="IsLost">False: the answer may still come.</param>
-public sealed record MissingAnswer(bool IsLost, Sentence Text);
+public sealed record MissingAnswer(bool IsLost, Sentence Text)
+{
+    /// <value>The VIP or virtual service whose answer is awaited.</value>
+    internal string Subject { get; init; } = "";
+}
 
 /// <summary>Sees that what passed a test before a change passes one as strong after it. It has no clock and no I/O.</summary>
 /// <param name="isAffected">The change may have altered the clients' way to it, so an earlier answer does not count.</param>
@@ -20,11 +24,17 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
 
     private Dictionary<(string Group, string Owner), TimeSpan> _runsSince = [];
 
+    /// <value>The new checks that failed at the last look. They have never passed, so they show no harm.</value>
+    internal List<Sentence> Unproven { get; } = [];
+
     /// <summary>For views in which all nodes have the revision. Null: nothing is missing in the groups that run.</summary>
     /// <param name="at">The time of the view, by any steady clock.</param>
-    public MissingAnswer? Look(ClusterView view, TimeSpan at)
+    public MissingAnswer? Look(ClusterView view, TimeSpan at) => Look(view, at, isFollowed: _ => true);
+
+    internal MissingAnswer? Look(ClusterView view, TimeSpan at, Func<string, bool> isFollowed)
     {
         ArgumentNullException.ThrowIfNull(view);
+        Unproven.Clear();
         _runsSince = view.Groups.SelectMany(group => group.Reports).Where(on => on.Report.State == GroupState.Started)
             .Select(on => (on.Report.Group, on.Node)).Distinct().ToDictionary(key => key, key => _runsSince.GetValueOrDefault(key, at));
         var served = view.Served.All.ToLookup(one => (one.Address, one.Service));
@@ -33,7 +43,7 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
             .ToLookup(one => (one.address, one.seen.Result.Service), one => one.seen);
         return (from one in expected
                 let place = (one.Group, view.OwnerOf(one.Group) ?? "")
-                where _runsSince.ContainsKey(place)
+                where isFollowed(one.Group) && _runsSince.ContainsKey(place)
                 from now in served[(one.Address, one.Service)]
                 select Judge(view, one, now, [.. tests[(one.Address, one.Service)]], at - _runsSince[place]))
             .OfType<MissingAnswer>().MaxBy(missing => missing.IsLost);
@@ -44,11 +54,30 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
         ? test == ClientTest.Check
         : test == ClientTest.Echo && one.IsAltered;
 
+    private static MissingAnswer Awaited(string what) => new(IsLost: false, $"{what} has not answered since the change") { Subject = what };
+
+    private MissingAnswer? JudgeByPing(ClusterView view, ExpectedAnswer one, ServedStatus now, List<Sighting> tests, TimeSpan runsFor) =>
+        one.Evidence == ServedEvidence.Ping ? Judge(view, one with { HasNewCheck = false }, now, tests, runsFor) : null;
+
+    private MissingAnswer? AwaitFirstResult(string what, List<Sighting> tests, TimeSpan runsFor)
+    {
+        var checks = tests.FindAll(seen => seen.Result.Test == ClientTest.Check);
+        if (checks.Find(seen => seen.Result.State == ObservationState.Failed) is { } failed)
+            Unproven.Add($"the new check of {what} does not pass yet on {failed.Node}: {Sentence.Reported(failed.Result.Detail)}");
+        var longest = checks.Count == 0 ? FirstRound : LongestRetry;
+        var isOpen = checks.TrueForAll(seen => seen.Result.State == ObservationState.Pending);
+        return isOpen && runsFor < longest ? Awaited(what) : null;
+    }
+
     private MissingAnswer? Judge(ClusterView view, ExpectedAnswer one, ServedStatus now, List<Sighting> tests, TimeSpan runsFor)
     {
         var what = one.Service ?? one.Address;
-        var isTouched = one.IsAltered || one.HasNewCheck || view.OwnerOf(one.Group) != one.Owner || isAffected(one);
-        var awaited = runsFor < LongestWait ? new MissingAnswer(IsLost: false, $"{what} has not answered since the change") : null;
+        var isTouched = one.IsAltered || view.OwnerOf(one.Group) != one.Owner || isAffected(one);
+        // A new check must pass only where it replaces the one that would have judged this change.
+        var replacesJudge = isTouched && one.Evidence > ServedEvidence.Ping;
+        if (one.HasNewCheck && !replacesJudge)
+            return JudgeByPing(view, one, now, tests, runsFor) ?? AwaitFirstResult(what, tests, runsFor);
+        var awaited = runsFor < LongestWait ? Awaited(what) : null;
         if (now.Evidence == ServedEvidence.Traffic && one.IsAltered && runsFor < LongestRetry)
             return awaited; // those connections may be older than the change
         if (one.HasNewCheck ? now.Evidence is ServedEvidence.Port or ServedEvidence.Check : now.Evidence >= one.Evidence)

@@ -12,7 +12,7 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
     /// <value>The change alters the VIP itself, such as its address or MAC address.</value>
     public bool IsAltered { get; init; }
 
-    /// <value>The change declares another client check, which has to pass.</value>
+    /// <value>The change declares another client check.</value>
     public bool HasNewCheck { get; init; }
 
     /// <summary>What the change stops testing is left out.</summary>
@@ -32,9 +32,10 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
                from next in byAddress[(old.Vip.Address, old.Service)].Concat(byName[(old.Vip.Name, old.Service)]).Take(1)
                where next.Check is not null || old.Check is null
                // Traffic comes and goes with the clients, and another default check may have guessed the wrong port.
-               let isProven = seen.Evidence != ServedEvidence.Traffic && (next.Check is not null || old.Default == next.Default)
-               where isProven || (old.Service is null && pinged.Contains(old.Vip.Address))
-               let evidence = isProven ? seen.Evidence!.Value : ServedEvidence.Ping
+               let isProven = seen.Evidence != ServedEvidence.Traffic && (old.Check is not null || IsTestedAlike(old, next))
+               let basic = old.Service is null && pinged.Contains(old.Vip.Address) ? ServedEvidence.Ping : ServedEvidence.Neighbour
+               let evidence = isProven ? seen.Evidence!.Value : basic
+               where evidence > ServedEvidence.Neighbour || old.Check != next.Check
                select new ExpectedAnswer(next.Group, next.Vip.Address, next.Service, evidence, before.OwnerOf(old.Group))
                {
                    IsAltered = Text(old.Vip) != Text(next.Vip),
@@ -42,6 +43,8 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
                },
         ];
     }
+
+    private static bool IsTestedAlike(Subject old, Subject next) => next.Check is null && old.Default == next.Default;
 
     private static IEnumerable<Subject> Subjects(ClusterTopology declared)
     {

@@ -7,42 +7,27 @@ namespace ClusterPortal.Shared.Status;
 /// </summary>
 public sealed class FreshAnswers(ClusterView before)
 {
-    /// <summary>The former owner needs a round to notice that it can test the VIP.</summary>
-    private static readonly TimeSpan FirstRound = TimeSpan.FromSeconds(2.5);
+    /// <summary>Any answer will do, because a move alters no test.</summary>
+    private readonly List<ExpectedAnswer> _expected =
+    [
+        .. before.Served.All.Where(one => one is { State: ServedState.Served, Address: not null })
+            .Select(one => new ExpectedAnswer(one.Group, one.Address!, one.Service, ServedEvidence.Ping, before.OwnerOf(one.Group))),
+    ];
 
-    private readonly HashSet<(string?, string?)> _served =
-        [.. before.Served.All.Where(one => one.State == ServedState.Served).Select(one => (one.Address, one.Service))];
-
-    private readonly Dictionary<string, (string Owner, DateTimeOffset At)> _arrivals = new(StringComparer.Ordinal);
+    private AnswerWatch Answers => field ??= new(_expected, isAffected: _ => false);
 
     /// <summary>Null: nothing is left to wait for.</summary>
     public Sentence? WaitsFor(ClusterView now, IEnumerable<GroupView> groups)
     {
         ArgumentNullException.ThrowIfNull(now);
         ArgumentNullException.ThrowIfNull(groups);
-        var moved = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var group in groups)
-        {
-            if (group.Owners is not [var owner, ..] || owner == before.OwnerOf(group.Name))
-                continue;
-            moved.Add(group.Name);
-            if (_arrivals.GetValueOrDefault(group.Name).Owner != owner)
-                _arrivals[group.Name] = (owner, now.Status.At);
-        }
-
-        return now.Served.All.Where(one => moved.Contains(one.Group) && _served.Contains((one.Address, one.Service)) && IsOpen(now, one))
-            .Select(one => one.State == ServedState.NotServed
-                ? (Sentence)$"{one.Service ?? one.Address} is not served. {Sentence.Reported(one.Message)}"
-                : $"no observer has had an answer from {one.Service ?? one.Address} on its new node yet")
-            .FirstOrDefault();
+        var moved = groups.Where(group => group.Owners is [var owner, ..] && owner != before.OwnerOf(group.Name))
+            .Select(group => group.Name).ToHashSet(StringComparer.Ordinal);
+        var missing = Answers.Look(now, now.Status.At - before.Status.At, moved.Contains);
+        var lost = now.Served.All.Where(one => one.State == ServedState.NotServed && moved.Contains(one.Group))
+            .FirstOrDefault(one => _expected.Exists(was => was.Address == one.Address && was.Service == one.Service));
+        if (lost is not null)
+            return $"{lost.Service ?? lost.Address} is not served. {Sentence.Reported(lost.Message)}";
+        return missing is null ? null : (Sentence)$"no observer has had an answer from {missing.Subject} on its new node yet";
     }
-
-    private bool IsOpen(ClusterView now, ServedStatus one) => one.State switch
-    {
-        ServedState.NotServed => true,
-        ServedState.Served when one.Evidence == ServedEvidence.Neighbour => false, // its next turn may be minutes away
-        ServedState.Served => one.At < _arrivals[one.Group].At,
-        _ => now.Status.At - _arrivals[one.Group].At < FirstRound || now.Observers.SelectMany(report => report.Observations ?? [])
-            .Any(seen => seen.Group == one.Group && seen.State == ObservationState.Pending),
-    };
 }

@@ -57,6 +57,17 @@ public sealed class PlannedWorkTests : Circuit
         Assert.Contains("lvs-master: out of service", page.Find(".figures").TextContent, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Drained_servers_need_no_attention()
+    {
+        var status = Samples.Healthy();
+        var service = status.Topology.VirtualServices[0];
+        var drained = service with { RealServers = [.. service.RealServers.Select(server => server with { Drain = true })] };
+        Portal.Status = status with { Topology = status.Topology with { VirtualServices = [drained] } };
+
+        Assert.Matches(@"\d drained", Visit().Find(".figures").TextContent);
+    }
+
     private static ClusterStatus MasterOutOfService(ClusterStatus status)
     {
         var master = status.Topology.Nodes[0] with { Standby = true, OutOfService = new() { Standby = true } };

@@ -34,12 +34,10 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         {
             // The view has the local agent's topology, in which the action would look withdrawn until that agent has the revision.
             if (view.ReportOf(node)?.RevisionNumber < revision)
-                return $"{node} has not applied the revision yet";
+                return new ActionStep.Waiting($"{node} has not applied the revision yet");
             var now = Members.ThroughAgent(state).WithEvents(view.Status);
             // A node's events may have been missing before, and an earlier fencing must not pass for this one.
-            now = now with { RecentEvents = [.. now.RecentEvents.Where(e => e.At > before.ReportOf(e.Node)?.At)] };
-            EndIfWithdrawn(action.Withdrawal(now));
-            return action.Failure(now) is { } failure ? throw new AgentException($"{failure}") : action.WaitsFor(now)?.ToString();
+            return action.Next(now with { RecentEvents = [.. now.RecentEvents.Where(e => e.At > before.ReportOf(e.Node)?.At)] });
         }, cancellation);
         foreach (var finding in action.Findings(end.Status))
             await notes.WriteLineAsync($"{finding}");
@@ -53,12 +51,13 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
             await notes.WriteLineAsync($"{group} is unmanaged, so it still runs on {node}.");
         if (Busy(before, unmanaged: false) is [_, ..] groups)
         {
-            var withdrawal = Withdrawals.OfStandby(before.Status, node, isStandby: true);
-            await FollowAsync(new(before, groups) { Leaving = node }, groups, now =>
+            var leaving = new ActionPlan(node)
             {
-                EndIfWithdrawn(withdrawal(now.Status));
-                return Busy(now, unmanaged: false) is [var group, ..] ? $"{group} still runs on {node}" : null;
-            }, cancellation);
+                Withdrawal = Withdrawals.OfStandby(before.Status, node, isStandby: true),
+                WaitsFor = now => Busy(ClusterView.Of(now), unmanaged: false)
+                    .Select(group => (Sentence)$"{group} still runs on {node}").FirstOrDefault(),
+            };
+            await FollowAsync(new(before, groups) { Leaving = node }, groups, leaving, cancellation);
         }
 
         if (ActionPlanner.RemainingTraffic(before.Status.Topology, node) is { } traffic)
@@ -71,8 +70,8 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
     {
         not { IsWanted: true, Declared.OnEveryMember: false } => Task.CompletedTask,
         _ when target is not null => ArrivalAsync(group, target, cancellation),
-        { PinnedTo: not null, Owners.Count: > 0 } => FollowAsync(new(before, [group]), [group],
-            now => now.Group(group)?.PinnedTo is { } pin ? $"{group} is still pinned to {pin}" : null, cancellation),
+        { PinnedTo: not null, Owners.Count: > 0 } =>
+            FollowAsync(new(before, [group]), [group], new(group) { WaitsFor = now => MovePlanner.StillPinned(now, group) }, cancellation),
         _ => Task.CompletedTask,
     };
 
@@ -86,50 +85,48 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         return (ClusterView.Of(MemberStatus.Of(CanonicalJson.ReadStored(topology), [own, .. peers])), own.Node);
     }
 
-    private static void EndIfWithdrawn(Sentence? withdrawal)
-    {
-        if (withdrawal is not null)
-            throw new AgentException($"Cancelled. {withdrawal}");
-    }
-
-    private static string? FailedStop(ClusterView now, List<string> groups) => groups.SelectMany(name => now.Group(name)?.Reports ?? [])
+    private static Sentence? FailedStop(ClusterView now, List<string> groups) => groups.SelectMany(name => now.Group(name)?.Reports ?? [])
         .Where(on => on.Report.State == GroupState.Blocked)
-        .Select(on => $"{on.Report.Group} failed to stop on {on.Node}: {on.Report.Error}").FirstOrDefault();
+        .Select(on => (Sentence)$"{on.Report.Group} failed to stop on {on.Node}: {on.Report.Error}").FirstOrDefault();
 
     private List<string> Busy(ClusterView view, bool unmanaged) => [.. (view.ReportOf(node)?.Groups ?? [])
         .Where(g => !g.State.IsIdle() && unmanaged == view.Group(g.Group) is { Declared.Unmanaged: true }).Select(g => g.Group)];
 
     private Task ArrivalAsync(string group, string target, CancellationToken cancellation)
     {
-        var withdrawal = Withdrawals.OfPin(before.Status, group, target);
-        return FollowAsync(new(before, [group]) { Destination = (group, target) }, [group], now =>
-        {
-            EndIfWithdrawn(withdrawal(now.Status));
-            return null;
-        }, cancellation);
+        var pin = new ActionPlan(group) { Withdrawal = Withdrawals.OfPin(before.Status, group, target) };
+        return FollowAsync(new(before, [group]) { Destination = (group, target) }, [group], pin, cancellation);
     }
 
-    /// <param name="first">What has to happen before the groups' new places count; null: nothing any more.</param>
-    private async Task FollowAsync(Relocation move, List<string> groups, Func<ClusterView, string?> first, CancellationToken cancellation)
+    /// <param name="request">What has to happen before the groups' new places count.</param>
+    private async Task FollowAsync(Relocation move, List<string> groups, ActionPlan request, CancellationToken cancellation)
     {
-        var end = await UntilAsync(move.Within, now => (move.Failure(now.Status)?.ToString() ?? FailedStop(now, groups)) is { } failure
-            ? throw new AgentException(failure)
-            : first(now) ?? (IsBlind(now) ? null : move.WaitsFor(now.Status)?.ToString()), cancellation);
+        var action = request with
+        {
+            Failure = now => move.Failure(now) ?? FailedStop(ClusterView.Of(now), groups),
+            WaitsFor = now => request.WaitsFor(now) ?? (IsBlind(ClusterView.Of(now)) ? null : move.WaitsFor(now)),
+        };
+        var end = await UntilAsync(move.Within, now => action.Next(now.Status), cancellation);
         Conclude(move, end, groups, IsBlind(end));
 
         bool IsBlind(ClusterView now) => !before.HasQuorum || _silent.Contains(now.ReportOf(node)?.Membership.Coordinator ?? "");
     }
 
-    /// <param name="waitsFor">Null: it is over.</param>
-    private async Task<ClusterView> UntilAsync(TimeSpan within, Func<ClusterView, string?> waitsFor, CancellationToken cancellation)
+    private async Task<ClusterView> UntilAsync(TimeSpan within, Func<ClusterView, ActionStep> next, CancellationToken cancellation)
     {
         string? shown = null;
         within = Seconds is { } limit ? TimeSpan.FromSeconds(limit) : within;
         for (var began = time.GetTimestamp(); ; await Task.Delay(Pause, time, cancellation))
         {
             var now = await LookAtAllAsync(cancellation);
-            if (waitsFor(now) is not { } wait)
+            var step = next(now);
+            if (step is ActionStep.Withdrawn withdrawn)
+                throw new AgentException($"Cancelled. {withdrawn.Reason}");
+            if (step is ActionStep.Failed failed)
+                throw new AgentException($"{failed.Reason}");
+            if (step is not ActionStep.Waiting waiting)
                 return now;
+            var wait = waiting.For.ToString();
             if (time.GetElapsedTime(began) > within)
             {
                 throw new AgentException($"After {within.TotalSeconds:0} s, {wait.TrimEnd('.')}. The request stays in force.",

@@ -61,6 +61,15 @@ internal sealed record ActionPlan(string Subject)
         Notes = Note is null ? plan.Notes : [Sentence.Text(Note), .. plan.Notes],
     };
 
+    public ActionStep Next(ClusterStatus now)
+    {
+        if (Withdrawal(now) is { } withdrawal)
+            return new ActionStep.Withdrawn(withdrawal);
+        if (Failure(now) is { } failure)
+            return new ActionStep.Failed(failure);
+        return WaitsFor(now) is { } wait ? new ActionStep.Waiting(wait) : new ActionStep.Done();
+    }
+
     public ActionPlan Following(Relocation relocation) => this with
     {
         WaitsFor = relocation.WaitsFor,

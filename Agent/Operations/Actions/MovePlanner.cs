@@ -42,12 +42,13 @@ internal static class MovePlanner
         var plan = new ActionPlan(name) { Nodes = [coordinator], Command = new(default, OperationKind.Move, name) }.Following(relocation);
         return plan with
         {
-            WaitsFor = now => ClusterView.Of(now).Group(name)?.PinnedTo is { } node
-                ? (Sentence)$"{name} is still pinned to {node}"
-                : relocation.WaitsFor(now),
+            WaitsFor = now => StillPinned(now, name) ?? relocation.WaitsFor(now),
             Withdrawal = Withdrawals.OfPin(view.Status, name, target: null),
         };
     }
+
+    public static Sentence? StillPinned(ClusterStatus now, string group) =>
+        ClusterView.Of(now).Group(group)?.PinnedTo is { } node ? (Sentence)$"{group} is still pinned to {node}" : null;
 
     /// <summary>After a failed start, the pin would send the group to that node again as soon as the failure is cleared.</summary>
     private static ActionPlan? Unpin(ClusterView view, string name, string target, bool hasFailed)

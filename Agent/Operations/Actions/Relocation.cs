@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Changes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Actions;
@@ -18,16 +19,10 @@ internal sealed class Relocation
 
     public Relocation(ClusterView before, IEnumerable<string> groups)
     {
-        (_before, _groups) = (before, groups.ToHashSet(StringComparer.Ordinal));
+        _before = before;
+        _groups = new GroupTies(before).Around(groups, tied => before.OwnerOf(tied) is not null);
         _newestEvent = before.Status.RecentEvents.Select(e => e.Id).DefaultIfEmpty().Max();
         _answers = new(before);
-        var ties = before.Groups.SelectMany(g => g.Declared.Constraints.SelectMany(c => new[] { (g.Name, c.Group), (c.Group, g.Name) }))
-            .ToLookup(tie => tie.Item1, tie => tie.Item2, StringComparer.Ordinal);
-        for (var open = new Queue<string>(_groups); open.TryDequeue(out var group);)
-        {
-            foreach (var tied in ties[group].Where(other => before.OwnerOf(other) is not null && _groups.Add(other)))
-                open.Enqueue(tied);
-        }
     }
 
     /// <value>The node that must not run them afterwards.</value>

@@ -1,131 +1,163 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
 
-/// <summary>What the portal has to do next for a rollout.</summary>
-internal abstract record RolloutStep
-{
-    /// <param name="Without">The released nodes that have not reported the revision yet.</param>
-    internal sealed record Watch(IReadOnlyList<string> Without, TrialFinding? Finding) : RolloutStep;
-
-    /// <summary>The released nodes are well, and these must reconnect before the next stage.</summary>
-    internal sealed record Await(IReadOnlyList<string> Away) : RolloutStep;
-
-    /// <param name="Nodes">Null: the rollout is over, and the revision is in force.</param>
-    internal sealed record Release(IReadOnlyList<string>? Nodes) : RolloutStep;
-
-    internal sealed record RollBack(Sentence Harm) : RolloutStep;
-}
-
-/// <summary>The decisions of a staged rollout. It has no clock and no I/O, so the simulator runs it on virtual time.</summary>
-internal sealed class Rollout(TrialBaseline baseline)
+/// <summary>
+/// The procedure after a commit, with or without a portal: release, watch, undo, and move the groups back. Each step is stored before it
+/// acts and can be repeated, so the driver may die at any point. It has no clock and no I/O of its own, so the simulator runs it too.
+/// </summary>
+internal sealed class Rollout(IRolloutPolicy policy, IRolloutHost host, RolloutProgress stored, DateTimeOffset began)
 {
     public static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long an agent may take to reconnect.</summary>
     public static readonly TimeSpan ReturnTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>How long a node may take to report a revision that it was given.</summary>
-    private static readonly TimeSpan TakeTimeout = TimeSpan.FromSeconds(30);
+    /// <summary>After a longer absence of the driver, the state of the cluster says nothing about the change.</summary>
+    public static readonly TimeSpan LongestAbsence = TimeSpan.FromMinutes(15);
 
-    /// <summary>Enough for a director to begin its new checks, and for an agent to open its new paths.</summary>
-    private static readonly TimeSpan ShortWatch = TimeSpan.FromMilliseconds(300);
+    /// <summary>After a longer pause between two looks, what the judge has seen no longer shows how long a fault has lasted.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The agents end each start, stop and check by its timeout. This ends a stage in which they follow each other for ever.
-    /// </summary>
-    private static readonly TimeSpan LongestStage = TimeSpan.FromHours(1);
+    private PlacementReturn? _return;
+    private bool _wasAway = stored.Phase != RolloutPhase.Committing;
+    private bool _isCancelled;
+    private bool _hasAdvanced;
+    private DateTimeOffset _now = began;
+    private TimeSpan _inPhase;
 
-    /// <summary>Since when each node has been waited for. It outlasts a stage, so that no node is waited for twice.</summary>
-    private readonly Dictionary<string, DateTimeOffset> _awaited = new(StringComparer.Ordinal);
+    public RolloutProgress Progress { get; private set; } = stored;
 
-    private readonly AnswerWatch _answers = new(baseline.Answers, one =>
-        baseline.Staging.Groups.Contains(one.Group, StringComparer.Ordinal)
-        || baseline.Staging.Services.Contains(one.Service, StringComparer.Ordinal));
+    private bool HasWaitedTooLong => _inPhase > ReturnTimeout;
 
-    private Stage? _stage;
+    /// <summary>Ends the watch, and leaves the change in force. An undo that has begun goes on.</summary>
+    public Task KeepAsync() => Progress.IsUndecided ? EnterAsync(RolloutPhase.Kept) : Task.CompletedTask;
 
-    /// <param name="view">Its topology is that of the staged revision.</param>
-    /// <param name="released">The nodes that have been given the revision.</param>
-    public RolloutStep Next(ClusterView view, IReadOnlySet<string> released, DateTimeOffset now)
+    /// <summary>Undoes the change although no harm is known.</summary>
+    public Task CancelAsync()
     {
-        var step = baseline.Staging.Order == RolloutOrder.Immediate ? new RolloutStep.Release(Nodes: null)
-            : Decide(_stage ??= new(now), view, released, now);
-        if (step is RolloutStep.Release)
-            _stage = null; // if the release cannot be stored, the same nodes are watched again
-        return step;
+        _isCancelled = true;
+        return Progress.IsUndecided ? EnterAsync(RolloutPhase.Undoing) : Task.CompletedTask;
     }
 
-    private RolloutStep Decide(Stage stage, ClusterView view, IReadOnlySet<string> released, DateTimeOffset now)
+    /// <returns>Whether the next step is due at once. Otherwise it is due after <see cref="LookEvery"/>.</returns>
+    public async Task<bool> AdvanceAsync(DateTimeOffset now)
     {
-        var next = TrialWaves.Next(view, baseline.Staging, released);
-        // Such a node would otherwise get the revision unwatched, or too late for a group that it is tied to.
-        var away = baseline.Peers.Keys.Where(node => !released.Contains(node) && !view.IsReporting(node)
-            && now - _awaited.GetValueOrDefault(node, now) < ReturnTimeout).ToList();
-        if (released.Count > 0 && Watch(stage, view, released, isLast: next.Count + away.Count == 0, now) is { } watching)
-            return watching;
-        if (away.Count == 0 || (next.Count > 0 && baseline.Staging.Groups.Count == 0))
-            return new RolloutStep.Release(next.Count > 0 ? next : null);
-        away.ForEach(node => _awaited.TryAdd(node, now));
-        return new RolloutStep.Await(away);
-    }
-
-    /// <summary>Null: the released nodes have been well for long enough.</summary>
-    private RolloutStep? Watch(Stage stage, ClusterView view, IReadOnlySet<string> released, bool isLast, DateTimeOffset now)
-    {
-        var without = TrialJudge.Without(baseline, view, released);
-        var finding = TrialJudge.Of(baseline, view, released, isLast, now - stage.StartedAt);
-        if (finding?.Kind == FindingKind.Stalled)
+        CountTime(now);
+        _hasAdvanced = false;
+        await (Progress.Phase switch
         {
-            // The revision is not the cause, and may be the repair.
-            var rest = TrialWaves.Next(view, baseline.Staging with { Order = RolloutOrder.Together }, released);
-            return rest.Count > 0 ? new RolloutStep.Release(rest) : new RolloutStep.RollBack(finding.Text);
+            RolloutPhase.Committing or RolloutPhase.Watching => WatchAsync(),
+            RolloutPhase.Undoing => UndoAsync(),
+            RolloutPhase.MovingBack => MoveBackAsync(),
+            RolloutPhase.Recovering => EnterAsync(policy.Recovery(host.Look(), Progress.Rollback, _inPhase)),
+            _ => Task.CompletedTask,
+        });
+        return _hasAdvanced;
+    }
+
+    /// <summary>A driver that stood still has not been waiting for the nodes.</summary>
+    private void CountTime(DateTimeOffset now)
+    {
+        var hasStalled = now - _now > LongestPause;
+        _inPhase += hasStalled ? LongestPause : now - _now;
+        _now = now;
+        if (hasStalled || _wasAway)
+            policy.JudgeAnew();
+        _wasAway = false;
+    }
+
+    private async Task WatchAsync()
+    {
+        var isCommitting = Progress.Phase == RolloutPhase.Committing;
+        var standing = await host.StandingAsync();
+        await (standing switch
+        {
+            RevisionStanding.Newest when isCommitting => EnterAsync(RolloutPhase.Watching),
+            RevisionStanding.Newest => JudgeAsync(),
+            RevisionStanding.InForce => EnterAsync(RolloutPhase.Confirmed),
+            RevisionStanding.Awaited when !HasWaitedTooLong => Task.CompletedTask,
+            _ => EnterAsync(RolloutPhase.Unconfirmed),
+        });
+    }
+
+    private async Task JudgeAsync()
+    {
+        var step = await host.CarryOutAsync(policy.Next(host.Look(), host.Released, _now));
+        _hasAdvanced = step is RolloutStep.Release;
+        Progress = Progress with { Reasons = step.Reasons, MissesMember = Progress.MissesMember || step is RolloutStep.Await };
+        if (step is RolloutStep.Keep keep)
+            await EnterAsync(keep.Result);
+        else if (step is RolloutStep.RollBack)
+            await EnterAsync(RolloutPhase.Undoing);
+    }
+
+    private async Task UndoAsync()
+    {
+        switch (await host.StandingAsync())
+        {
+            case RevisionStanding.Undone undone:
+                Progress = Progress with { Rollback = undone.By };
+                await EnterAsync(RolloutPhase.MovingBack);
+                break;
+            case RevisionStanding.Replaced replaced:
+                await EnterAsync(RolloutPhase.UndoFailed, $"Revision {replaced.By} has replaced it.");
+                break;
+            default:
+                var commit = await host.UndoAsync();
+                if (!commit.Ok && HasWaitedTooLong)
+                    await EnterAsync(RolloutPhase.UndoFailed, commit.Error!);
+                break;
+        }
+    }
+
+    private async Task MoveBackAsync()
+    {
+        _return ??= new PlacementReturn(policy.Owners, Progress.Rollback) { OwnPins = Progress.Pinned, IsCancellation = _isCancelled };
+        if (await TryMoveBackAsync(_return))
+        {
+            if (_return.IsOver)
+                await EnterAsync(RolloutPhase.Recovering, [.. _return.Findings.Select(Sentence.Text)]);
+            return;
         }
 
-        var missing = isLast && without.Count == 0 ? _answers.Look(view, view.Status.At - baseline.StartedAt) : null;
-        if (missing is { IsLost: true } && finding is null)
-            finding = new(FindingKind.Suspect, missing.Text);
-        stage.Note(finding, isWell: finding is null && without.Count == 0, now);
-        finding ??= missing is null ? null : new(FindingKind.Pending, missing.Text); // the quiet time runs meanwhile
-        if (finding is not null
-            && (finding.Kind == FindingKind.Certain || stage.Suspected >= baseline.Watch || now - stage.StartedAt >= LongestStage))
-            return new RolloutStep.RollBack(finding.Text);
-        if (without.Count > 0 && now - stage.StartedAt >= TakeTimeout)
-            return new RolloutStep.RollBack($"{string.Join(", ", without)} did not accept it within {TakeTimeout.TotalSeconds:0} s");
-        var hasPassed = missing is null && stage.WellSince + Quiet(isLast) is { } end
-            && view.Status.Nodes.Where(n => released.Contains(n.Name) && baseline.Peers.ContainsKey(n.Name)).All(n => n.ReportedAt >= end);
-        return hasPassed ? null : new RolloutStep.Watch(without, finding);
+        _return = null; // the next one repeats the commands
+        if (HasWaitedTooLong)
+        {
+            var doubt = Sentence.Text($"Groups may not be back on their nodes, or still be pinned to them. See status.");
+            await EnterAsync(RolloutPhase.Recovering, doubt);
+        }
     }
 
-    /// <summary>How long a stage must be without a finding. Altered resources start only in the last.</summary>
-    private TimeSpan Quiet(bool isLast) => baseline.Staging switch
+    private async Task<bool> TryMoveBackAsync(PlacementReturn placement)
     {
-        { Order: RolloutOrder.PathsFirst } when !isLast => ShortWatch,
-        var staging => new[]
+        var view = host.Look();
+        if (view.Reports.Count == 0 && !placement.IsOver)
+            return false;
+        var commands = placement.Next(view, _inPhase);
+        var newPins = commands.Select(command => command.Group!).Except(Progress.Pinned, StringComparer.Ordinal).ToList();
+        if (newPins.Count > 0)
         {
-            staging.Order == RolloutOrder.Services ? ShortWatch : baseline.Watch, staging.FirstChecks,
-            isLast ? staging.FirstMonitors : TimeSpan.Zero,
-        }.Max(),
-    };
-
-    private sealed class Stage(DateTimeOffset startedAt)
-    {
-        private DateTimeOffset? _suspectedAt;
-
-        public DateTimeOffset StartedAt => startedAt;
-
-        public DateTimeOffset? WellSince { get; private set; }
-
-        /// <value>How long harm has lasted. The time of starts and stops under way does not count.</value>
-        public TimeSpan Suspected { get; private set; }
-
-        public void Note(TrialFinding? finding, bool isWell, DateTimeOffset now)
-        {
-            var isSuspect = finding?.Kind == FindingKind.Suspect;
-            Suspected = finding is null ? TimeSpan.Zero : Suspected + (isSuspect ? now - (_suspectedAt ?? now) : TimeSpan.Zero);
-            _suspectedAt = isSuspect ? now : null;
-            WellSince = isWell ? WellSince ?? now : null;
+            Progress = Progress with { Pinned = [.. Progress.Pinned, .. newPins] };
+            await host.StoreAsync(Progress);
         }
+
+        foreach (var command in commands)
+        {
+            if (await host.SendAsync(command) is { Ok: false })
+                return false;
+        }
+
+        return true;
+    }
+
+    private async Task EnterAsync(RolloutPhase phase, params string[] moreReasons)
+    {
+        if (phase == Progress.Phase)
+            return;
+        _hasAdvanced = true;
+        _inPhase = TimeSpan.Zero;
+        Progress = Progress with { Phase = phase, Reasons = [.. Progress.Reasons, .. moreReasons] };
+        await host.StoreAsync(Progress);
     }
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
 
-/// <summary>Where a <see cref="MemberRollout"/> stands. The names are stored.</summary>
+/// <summary>Where a <see cref="Rollout"/> stands. The names are stored.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<RolloutPhase>))]
 internal enum RolloutPhase
 {
@@ -27,6 +27,7 @@ internal enum RolloutPhase
     /// <summary>Service is lost, and the change stays because it alters the members.</summary>
     Irreversible,
     UndoFailed,
+    Undone,
     Recovered,
     NotRecovered,
 }

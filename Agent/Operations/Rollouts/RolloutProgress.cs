@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
 
-/// <summary>All that the next process needs to continue a <see cref="MemberRollout"/>, and that the command prints.</summary>
+/// <summary>All that the next process needs to continue a <see cref="Rollout"/>, and that the command prints.</summary>
 /// <param name="Reasons">The problems that have appeared, and what became of the groups.</param>
 /// <param name="Pinned">The groups that the move back may have pinned.</param>
 internal sealed record RolloutProgress(RolloutPhase Phase, IReadOnlyList<string> Reasons, IReadOnlyList<string> Pinned)

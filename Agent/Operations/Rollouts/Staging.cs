@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Changes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
@@ -27,7 +28,7 @@ internal enum RolloutOrder
 }
 
 /// <summary>How a change is divided into stages. It is stored with the rollout, because another portal may continue that.</summary>
-internal sealed record Staging
+internal sealed record Staging : Alterations
 {
     /// <summary>The longest wait for a first monitor or health check.</summary>
     private const int LongestWatchMs = 120_000;
@@ -39,18 +40,6 @@ internal sealed record Staging
     private const int RecentMs = 60_000;
 
     public RolloutOrder Order { get; init; }
-
-    /// <value>The groups that are added, removed or altered.</value>
-    public IReadOnlyList<string> Groups { get; init; } = [];
-
-    /// <value>The resources that are added or altered.</value>
-    public IReadOnlyList<string> Resources { get; init; } = [];
-
-    /// <value>The virtual services that are added or altered.</value>
-    public IReadOnlyList<string> Services { get; init; } = [];
-
-    /// <value>The fence devices that are added or altered.</value>
-    public IReadOnlyList<string> FenceDevices { get; init; } = [];
 
     /// <value>Groups may move, start or stop, so the coordinator and all owners get the revision together.</value>
     public bool Placement { get; init; }

@@ -21,6 +21,8 @@ internal sealed class ServiceCheck(Session session, string cluster, ClusterStatu
             return;
         session.Continues = $"Revision {revision} is saved.";
         var (result, reasons) = await AwaitAsync(watch);
+        foreach (var warning in result == ServiceResult.Confirmed ? watch.Warnings : [])
+            Terminal.Note("warning: " + warning);
         var loss = $"{Confirmation.Line(result)} To undo the change: clusterportal rollback{session.ClusterSuffix}";
         if (result != ServiceResult.Lost)
             Terminal.Progress(Confirmation.Line(result));

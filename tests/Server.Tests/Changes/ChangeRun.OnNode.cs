@@ -17,19 +17,10 @@ internal sealed partial class ChangeRun
 
     private bool IsOnNode { get; init; }
 
-    private ClusterStatus StatusOnNode()
-    {
-        var all = _portal.Status();
-        var reports = all.Nodes.Where(node => _cluster[node.Name].Healthy).Select(node => node.Report!).ToList();
-        return MemberStatus.Of(_portal.Topology, reports)
-            with
-        { RecentEvents = [.. all.RecentEvents.Where(e => _cluster[e.Node].Healthy)] };
-    }
-
     /// <summary>Equal requests get equal plans and refusals.</summary>
     private void PlanOnNode(ClusterTopology draft, OperationRequest? action)
     {
-        var access = new MemberAccess(StatusOnNode(), _portal.Topology, nodes: null!); // the review below stands in for their answers
+        var access = new MemberAccess(_portal.StatusOnNode(), _portal.Topology, nodes: null!); // the review below stands in for them
         var planner = new RequestPlanner(access);
         _planned = (action is not null ? planner.OutlookAsync(action, default)
             : planner.OutlookAsync(draft, SimulatedPortal.Review(_portal.Topology, draft), default)).Result;
@@ -48,14 +39,14 @@ internal sealed partial class ChangeRun
     {
         var changes = TopologyDiff.Compute(_portal.Topology, draft);
         var plan = new TopologyPlan([], changes) { Impacts = _planned.Impacts, Caveats = _planned.Caveats };
-        if (!IsOnNode || !new ServiceWatch(ClusterView.Of(StatusOnNode()), plan, _portal.Revisions.Count + 1).IsNeeded)
+        if (!IsOnNode || !new ServiceWatch(ClusterView.Of(_portal.StatusOnNode()), plan, _portal.Revisions.Count + 1).IsNeeded)
         {
             _portal.Apply(draft);
             return;
         }
 
         // The undo is left out, so that the clients show whether it was needed.
-        var result = new SimulatedMember(_cluster, _portal).RollOut(draft, StatusOnNode(), plan, until: progress => !progress.IsUndecided);
+        var result = SimulatedMember.RollOut(_cluster, _portal, draft, plan, until: progress => !progress.IsUndecided);
         Settle();
         var lost = _clients.Where(client => client.Node is null
             && !_planned.Impacts.Any(impact => impact.Effect == ImpactEffect.Stop && client.IsSubjectOf(impact))).ToList();

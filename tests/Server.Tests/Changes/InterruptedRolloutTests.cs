@@ -6,24 +6,28 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Changes;
 
-/// <summary>A change without a portal moves one group and restarts another, while its driver or a member fails.</summary>
+/// <summary>A change moves one group and restarts another, while its driver or a member fails.</summary>
 [Trait("Work", "simulation")]
 public sealed class InterruptedRolloutTests
 {
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    [InlineData(false, false)]
-    public void The_driver_may_die_or_stall_before_and_after_each_step(bool isHarmful, bool dies)
+    [InlineData(true, true, false)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    [InlineData(false, false, true)]
+    public void The_driver_may_die_or_stall_before_and_after_each_step(bool isHarmful, bool dies, bool isStaged)
     {
         var steps = 0;
-        new Site(isHarmful).Play(atStep: () => steps++);
+        new Site(isHarmful) { IsStaged = isStaged }.Play(atStep: () => steps++);
         Assert.True(steps >= (isHarmful ? 18 : 4), $"only {steps} steps");
 
         Assert.All(Enumerable.Range(1, steps), chosen =>
         {
-            var site = new Site(isHarmful);
+            var site = new Site(isHarmful) { IsStaged = isStaged };
             var passed = 0;
             site.Play(atStep: () =>
             {
@@ -81,18 +85,27 @@ public sealed class InterruptedRolloutTests
 
         public Cluster Cluster { get; } = new(First, 1, null, paths: 1);
 
+        public bool IsStaged { get; init; }
+
+        private RolloutProgress Apply(ClusterTopology draft)
+        {
+            var plan = new TopologyPlan([], TopologyDiff.Compute(First, draft)) { Impacts = _revisions.Plan(draft, action: null).Impacts };
+            return SimulatedMember.RollOut(Cluster, _revisions, draft, plan, until: progress => progress.IsOver);
+        }
+
         public void Play(Action atStep)
         {
             Assert.Equal(["n1"], Cluster.Owners("mail"));
             var restarted = Web with { Resources = [_isHarmful ? App.With("fault", "fails") : App.With("port", "81")] };
             var draft = First with { Groups = [restarted, Mail with { PreferredOnly = true, Preferences = [new("n2", 100)] }] };
-            var plan = new TopologyPlan([], TopologyDiff.Compute(First, draft)) { Impacts = _revisions.Plan(draft, action: null).Impacts };
 
-            var member = new SimulatedMember(Cluster, _revisions) { AtStep = atStep };
-            var end = member.RollOut(draft, _revisions.Status(), plan, until: progress => progress.IsOver);
+            _revisions.Driver.AtStep = atStep;
+            if (IsStaged)
+                Assert.Equal(_isHarmful, _revisions.RollOut(draft) is not null);
+            else
+                Assert.Equal(_isHarmful ? RolloutPhase.Recovered : RolloutPhase.Confirmed, Apply(draft).Phase);
             Cluster.Run(TimeSpan.FromSeconds(3));
 
-            Assert.Equal(_isHarmful ? RolloutPhase.Recovered : RolloutPhase.Confirmed, end.Phase);
             Assert.Equal(_isHarmful ? 3 : 2, _revisions.Revisions.Count);
             Assert.Single(Cluster.Owners("web"));
             Assert.Equal([_isHarmful ? "n1" : "n2"], Cluster.Owners("mail"));

@@ -20,7 +20,7 @@ internal sealed record Mutant
         ["starts take no time in a plan"] = new() { Status = WithoutDurations },
     };
 
-    public Func<TrialBaseline, TrialBaseline> Baseline { get; init; } = baseline => baseline;
+    public Func<StagedBaseline, StagedBaseline> Baseline { get; init; } = baseline => baseline;
 
     public Func<ClusterStatus, ClusterStatus> Status { get; init; } = status => status;
 

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Server.Data;
@@ -7,18 +6,13 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Changes;
 
-/// <summary>Drives the agent's own rollout over simulated nodes. Only the relay and the disk are replaced.</summary>
-internal sealed class SimulatedMember(Cluster cluster, SimulatedPortal revisions) : IRolloutMember
+/// <summary>Hosts the agent's own rollout over simulated nodes. Only the relay and the disk are replaced.</summary>
+internal sealed class SimulatedMember(RolloutStart start, Cluster cluster, SimulatedPortal revisions) : MemberHost(start)
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(20);
-
     private string _stored = StoredJson.Write(RolloutProgress.Initial);
     private RevisionEnvelope? _held;
 
-    /// <value>Called before and after each commit, command and write. An <see cref="OperationCanceledException"/> is a crash.</value>
-    public Action AtStep { get; set; } = () => { };
-
-    public RevisionEnvelope Held
+    protected override RevisionEnvelope Held
     {
         get
         {
@@ -29,32 +23,27 @@ internal sealed class SimulatedMember(Cluster cluster, SimulatedPortal revisions
     }
 
     /// <summary>Commits the draft, and drives its rollout until the condition holds.</summary>
-    public RolloutProgress RollOut(ClusterTopology draft, ClusterStatus before, TopologyPlan plan, Func<RolloutProgress, bool> until)
+    public static RolloutProgress RollOut(
+        Cluster cluster, SimulatedPortal portal, ClusterTopology draft, TopologyPlan plan, Func<RolloutProgress, bool> until)
     {
-        var start = RolloutStart.Of(Envelope(Held.Number + 1, draft), revisions.Topology, before, plan);
-        revisions.Apply(draft);
-        while (true)
-        {
-            try
-            {
-                return Drive(new MemberRollout(start, StoredJson.Read<RolloutProgress>(_stored), this), until);
-            }
-            catch (OperationCanceledException)
-            {
-                cluster.Run(TimeSpan.FromSeconds(3));
-            }
-        }
+        var start = RolloutStart.Of(Envelope(portal.Revisions.Count + 1, draft), portal.Topology, portal.StatusOnNode(), plan);
+        var member = new SimulatedMember(start, cluster, portal);
+        portal.Apply(draft);
+        return portal.Driver.Drive(Resume, until, () => cluster.Run(Rollout.LookEvery));
+
+        Rollout Resume() => new(new PlainPolicy(start), member, StoredJson.Read<RolloutProgress>(member._stored), portal.Driver.Now);
     }
 
-    public IReadOnlyList<NodeReport> Reports(IReadOnlyList<string> nodes) =>
+    public override Task<CommandResult> SendAsync(AgentCommand command) => Task.FromResult(revisions.Driver.Send(command));
+
+    public override Task StoreAsync(RolloutProgress progress) =>
+        Task.FromResult(revisions.Driver.Step(() => _stored = StoredJson.Write(progress)));
+
+    protected override IReadOnlyList<NodeReport> Reports(IReadOnlyList<string> nodes) =>
         [.. revisions.Status().Nodes.Where(node => nodes.Contains(node.Name) && cluster[node.Name].Healthy).Select(node => node.Report!)];
 
-    public CommandResult Commit(RevisionEnvelope replaced, ClusterTopology topology) => Step(() => revisions.Apply(topology));
-
-    public CommandResult Send(AgentCommand command) =>
-        Step(() => cluster.Machines.First(machine => machine.Healthy).Agent!.Enqueue(new MoveRequested(command.Group!, command.Target)));
-
-    public void Store(RolloutProgress progress) => Step(() => _stored = StoredJson.Write(progress));
+    protected override CommandResult Commit(RevisionEnvelope replaced, ClusterTopology topology) =>
+        revisions.Driver.Step(() => revisions.Apply(topology));
 
     private static RevisionEnvelope Envelope(long number, ClusterTopology topology) => new()
     {
@@ -65,28 +54,4 @@ internal sealed class SimulatedMember(Cluster cluster, SimulatedPortal revisions
         Document = CanonicalJson.Write(topology),
         Signature = "",
     };
-
-    private RolloutProgress Drive(MemberRollout rollout, Func<RolloutProgress, bool> until)
-    {
-        var began = cluster.Elapsed;
-        while (!until(rollout.Progress))
-        {
-            if (cluster.Elapsed - began > Longest)
-                throw new InvariantException($"the rollout stays at {rollout.Progress.Phase}");
-            var hasRevision = rollout.Progress.Phase != RolloutPhase.Committing;
-            rollout.Advance(cluster.Elapsed - began);
-            if (hasRevision)
-                cluster.Run(Rollout.LookEvery);
-        }
-
-        return rollout.Progress;
-    }
-
-    private CommandResult Step(Action effect)
-    {
-        AtStep();
-        effect();
-        AtStep();
-        return new CommandResult(Ok: true);
-    }
 }

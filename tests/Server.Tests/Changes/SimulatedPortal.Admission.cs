@@ -50,7 +50,7 @@ internal sealed partial class SimulatedPortal
 
     public void Stage(ClusterTopology draft)
     {
-        _context = StoredJson.Write(mutant.Baseline(TrialBaseline.Of(Status(), Topology, draft, _revisions.Count + 1)));
+        _context = StoredJson.Write(mutant.Baseline(StagedBaseline.Of(Status(), Topology, draft, _revisions.Count + 1)));
         (_base, _restoreFaults) = (_revisions.Count, Checks?.KeepFaults());
         Commit(draft);
         _released = new(StringComparer.Ordinal);

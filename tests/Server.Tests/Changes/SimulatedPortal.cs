@@ -3,7 +3,6 @@ using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Agent.Simulation;
-using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -68,42 +67,11 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         EndRollout();
     }
 
-    /// <summary>Returns why it was rolled back; null if it was not.</summary>
-    public string? RollOut(ClusterTopology draft)
+    /// <summary>A member of a cluster without a portal knows only what the members answer now.</summary>
+    public ClusterStatus StatusOnNode()
     {
-        Stage(draft);
-        return Continue(pauses: () => false);
-    }
-
-    /// <summary>As a portal that has just taken the rollout over. It returns early, with null, once it is to pause.</summary>
-    public string? Continue(Func<bool> pauses)
-    {
-        var baseline = StoredJson.Read<TrialBaseline>(_context);
-        var rollout = new Rollout(baseline);
-        while (_released is not null && !pauses())
-        {
-            var status = Status();
-            switch (rollout.Next(ClusterView.Of(status), _released, status.At))
-            {
-                case RolloutStep.Release { Nodes: { } nodes }:
-                    cluster.Trace.Write("portal", $"releases revision {_revisions.Count} to {string.Join(", ", nodes)}");
-                    _released.UnionWith(nodes);
-                    Give(nodes.Select(node => cluster[node]));
-                    break;
-                case RolloutStep.Release:
-                    EndRollout();
-                    return null;
-                case RolloutStep.RollBack back:
-                    _restoreFaults?.Invoke();
-                    Apply(Previous);
-                    return back.Harm.ToString();
-                default:
-                    AwaitReports();
-                    break;
-            }
-        }
-
-        return null;
+        var reports = Status().Nodes.Where(node => cluster[node.Name].Healthy).Select(node => node.Report!).ToList();
+        return MemberStatus.Of(Topology, reports) with { RecentEvents = [.. Events.Where(e => cluster[e.Node].Healthy)] };
     }
 
     /// <summary>Returns once the portal would call the action done or failed; then with its error.</summary>
@@ -116,11 +84,12 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         for (var until = cluster.Elapsed + plan.ThroughWithin; cluster.Elapsed < until; AwaitReports())
         {
             var status = Status();
-            if (plan.Withdrawal(status) is { } withdrawal)
-                return withdrawal.ToString();
-            var failure = plan.Failure(status);
-            if (failure is null && plan.WaitsFor(status) is not null)
+            var step = plan.Next(status);
+            if (step is ActionStep.Withdrawn withdrawn)
+                return withdrawn.Reason.ToString();
+            if (step is ActionStep.Waiting)
                 continue;
+            var failure = (step as ActionStep.Failed)?.Reason;
             if (plan.Afterwards(status, failure is not null) is { Command: { } next } then)
                 Act(new(next.Verb, Group: next.Group, Target: next.Target), then);
             return failure?.ToString();

@@ -117,7 +117,7 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         Assert.Contains("moves to b, which fails a test that a passes", Agent(1, "standby --allow interruption", exitCode: null));
         Assert.Matches("(?s)service has returned.*vip has moved back to a",
             Apply(1, With("preferredOnly: true\n  preferences: [{ node: b, score: 100 }]"), exitCode: 1));
-        Assert.Contains("rolled the change back", Apply(1, Agent(1, "export").Replace("port: 80", "port: 81"), exitCode: 1));
+        Assert.Contains("does not pass yet", Apply(1, Agent(1, "export").Replace("port: 80", "port: 81")));
         Assert.DoesNotContain("pinned", Agent(1, "status"));
 
         string With(string fields) => Agent(1, "export").Replace("  resources:\n", $"  {fields}\n  resources:\n");

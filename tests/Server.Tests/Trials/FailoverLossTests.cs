@@ -32,6 +32,17 @@ public sealed class FailoverLossTests
     public void A_standby_that_becomes_unfit_is_harm_unless_the_operator_said_so(string reason, string? expected) =>
         Assert.Equal(expected, Judge(Planned(new("lb2", "possible", 50, "lower-score")), Planned(new("lb2", "ruled-out", null, reason))));
 
+    [Fact]
+    public void A_plain_change_gets_the_same_finding_but_only_warns()
+    {
+        var watch = new ServiceWatch(ClusterView.Of(Planned(new("lb2", "possible", 50, "lower-score"))), new([], []), revision: 1);
+        var now = ClusterView.Of(Planned(new("lb2", "ruled-out", null, "failed")));
+
+        Assert.Null(watch.Next(now, TimeSpan.Zero));
+        Assert.Equal(ServiceResult.Confirmed, watch.Next(now, TimeSpan.FromSeconds(1)));
+        Assert.Contains("no other node can take over vip any more", watch.Reasons(now), StringComparer.Ordinal);
+    }
+
     [Theory]
     [InlineData(false, "Suspect")]
     [InlineData(true, "Pending")]
@@ -59,9 +70,9 @@ public sealed class FailoverLossTests
     private static string? Judge(ClusterStatus before, ClusterStatus now, ClusterTopology? draft = null)
     {
         draft ??= before.Topology;
-        var baseline = TrialBaseline.Of(before, before.Topology, draft, revision: 2) with { StartedAt = Pictures.Now.AddSeconds(-10) };
+        var baseline = StagedBaseline.Of(before, before.Topology, draft, revision: 2) with { StartedAt = Pictures.Now.AddSeconds(-10) };
         var view = ClusterView.Of(now.With("lb2", report => report with { RevisionNumber = 2 }) with { Topology = draft });
-        var finding = TrialJudge.Of(baseline, view, new HashSet<string>(["lb2"], StringComparer.Ordinal), isLast: false, TimeSpan.Zero);
+        var finding = HarmTests.Gravest(baseline, view, ["lb2"], isLast: false, TimeSpan.Zero);
         return finding is null ? null : $"{finding.Kind}: {finding.Text}";
     }
 }

@@ -18,7 +18,7 @@ public sealed class RolloutTests
             Groups = [Before.Groups[0] with { Name = "www" }],
             VirtualServices = [.. Before.VirtualServices.Select(service => service with { Group = "www" })],
         };
-        var rollout = new Rollout(TrialBaseline.Of(Pictures.Healthy(Before, "lb1"), Before, after, revision: 2));
+        var rollout = new StagedPolicy(StagedBaseline.Of(Pictures.Healthy(Before, "lb1"), Before, after, revision: 2));
         var (released, waited, restartedAt) = (new HashSet<string>(), 0, int.MaxValue);
         RolloutStep? step = null;
         for (var second = 0; second < 600 && step is not (RolloutStep.Release { Nodes: null } or RolloutStep.RollBack); second++)
@@ -41,7 +41,7 @@ public sealed class RolloutTests
     {
         var mistaken = Before with { Timing = Before.Timing with { DeadtimeMs = 200_000 } };
 
-        Assert.Equal(21.5, TrialBaseline.Of(Pictures.Healthy(mistaken, "lb1"), mistaken, Before, revision: 2).Watch.TotalSeconds);
+        Assert.Equal(21.5, StagedBaseline.Of(Pictures.Healthy(mistaken, "lb1"), mistaken, Before, revision: 2).Watch.TotalSeconds);
     }
 
     /// <summary>The temporary process does not connect to the portal, and the new one may report before it knows its groups.</summary>
@@ -71,7 +71,7 @@ public sealed class RolloutTests
         {
             Groups = [group with { Resources = [.. group.Resources.Select(r => r is IpResource ip ? ip with { PrefixLength = 25 } : r)] }],
         };
-        var rollout = new Rollout(TrialBaseline.Of(Pictures.Healthy(Before, "lb1"), Before, after, revision: 2));
+        var rollout = new StagedPolicy(StagedBaseline.Of(Pictures.Healthy(Before, "lb1"), Before, after, revision: 2));
         var (released, steps) = (new HashSet<string>(StringComparer.Ordinal), new List<RolloutStep>());
         while (steps is { Count: < 600 } and not [.., RolloutStep.Release { Nodes: null } or RolloutStep.RollBack])
         {

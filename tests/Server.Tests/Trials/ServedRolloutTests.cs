@@ -42,6 +42,33 @@ public sealed class ServedRolloutTests
         Assert.IsType<RolloutStep.Release>(After(before, Pinged, Arp));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_new_check_that_has_never_passed_is_a_warning_of_a_plain_change(bool replacesOne)
+    {
+        var echo = Test(ClientTest.Echo, Answered);
+        var before = replacesOne ? Picture(Checked, echo, Test(ClientTest.Check, Answered)) : Picture(Pinged, echo);
+        var failed = Test(ClientTest.Check, Failed) with { Worked = false, Detail = "refused" };
+        var after = ClusterView.Of(Picture(Pinged with { ClientCheck = new() { Port = 81 } }, echo, failed));
+        var watch = new ServiceWatch(ClusterView.Of(before), new([], TopologyDiff.Compute(before.Topology, after.Status.Topology)), 1);
+
+        Assert.Null(watch.Next(after, TimeSpan.Zero));
+        Assert.Equal(ServiceResult.Confirmed, watch.Next(after, TimeSpan.FromSeconds(1)));
+        Assert.Equal([$"the new check of {Vip.Address} does not pass yet on web1: refused"], watch.Warnings);
+    }
+
+    [Fact]
+    public void An_added_check_undoes_no_staged_rollout_while_the_earlier_test_passes()
+    {
+        var echo = Test(ClientTest.Echo, Answered);
+        var failed = Test(ClientTest.Check, Failed) with { Worked = false };
+        var altered = Checked with { Resources = [Vip with { PrefixLength = 25 }] };
+
+        Assert.IsType<RolloutStep.Release>(After(Picture(Pinged, echo), altered, echo, failed));
+        Assert.IsType<RolloutStep.RollBack>(After(Picture(Pinged, echo), altered, Arp, Test(ClientTest.Echo, Failed), failed));
+    }
+
     [Fact]
     public void A_rollback_moves_the_group_back_and_leaves_no_pin_unless_it_is_pinned_or_only_cancelled()
     {
@@ -108,7 +135,8 @@ public sealed class ServedRolloutTests
     /// <summary>Where the last stage stands after 40 s.</summary>
     private static RolloutStep After(ClusterStatus before, Group group, params VipObservation[] seen)
     {
-        var (rollout, status) = (new Rollout(TrialBaseline.Of(before, before.Topology, Of(group), revision: 1)), Picture(group, seen));
+        var rollout = new StagedPolicy(StagedBaseline.Of(before, before.Topology, Of(group), revision: 1));
+        var status = Picture(group, seen);
         for (var at = Pictures.Now; ; at = at.AddSeconds(1))
         {
             var nodes = status.Nodes.Select(node => node with { ReportedAt = at, Report = node.Report! with { At = at } }).ToList();

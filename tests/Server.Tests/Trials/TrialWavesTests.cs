@@ -69,7 +69,7 @@ public sealed class TrialWavesTests
             _ => before with { Timing = new() { KeepaliveMs = 50, WarntimeMs = 100, DeadtimeMs = 200 } },
         };
         var status = Pictures.Healthy(before, owner: "lb1");
-        var staging = TrialBaseline.Of(status, before, after, revision: 2).Staging;
+        var staging = StagedBaseline.Of(status, before, after, revision: 2).Staging;
         var waves = staging.Order == RolloutOrder.Immediate
             ? [] : TrialWaves.All(ClusterView.Of(status with { Topology = after }), staging);
 

@@ -89,17 +89,19 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
 
     private void Drive(RolloutStart start, Run run)
     {
-        var rollout = new MemberRollout(start, run.Progress, new RolloutMember(state, held, progress => Store(start, progress)));
+        var member = new RolloutMember(start, state, held, progress => Store(start, progress));
+        var rollout = new Rollout(new PlainPolicy(start), member, run.Progress, DateTimeOffset.UnixEpoch);
         var began = time.GetTimestamp();
+
+        // The member's steps block instead of awaiting, so they stay on this thread. The clock is one that nobody can set.
         while (!rollout.Progress.IsOver && !_isDisposed)
         {
-            var phase = rollout.Progress.Phase;
             if (run.IsKept)
-                rollout.Keep();
-            rollout.Advance(time.GetElapsedTime(began));
+                rollout.KeepAsync().GetAwaiter().GetResult();
+            var isDue = rollout.AdvanceAsync(DateTimeOffset.UnixEpoch + time.GetElapsedTime(began)).GetAwaiter().GetResult();
             run.Progress = rollout.Progress;
-            if (rollout.Progress.Phase == phase)
-                Thread.Sleep(Rollout.LookEvery);
+            if (!isDue)
+                Task.Delay(Rollout.LookEvery, time).GetAwaiter().GetResult();
         }
 
         if (RolloutWords.HasLostService(run.Progress))

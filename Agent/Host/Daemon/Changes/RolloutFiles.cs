@@ -7,9 +7,6 @@ namespace ClusterPortal.Agent.Host.Daemon.Changes;
 /// <summary>Keeps the rollouts that are under way beside the revisions. On a disk that fails, a rollout goes on in memory.</summary>
 internal sealed partial class RolloutFiles(string folder, TimeProvider time, ILogger log)
 {
-    /// <summary>After a longer absence of this member, a service that is down says nothing about the change.</summary>
-    private static readonly TimeSpan LongestAbsence = TimeSpan.FromMinutes(15);
-
     public void Store(RolloutStart start, RolloutProgress progress) => Try(() =>
     {
         var file = Path.Combine(folder, $"rollout-{start.Hash}.json");
@@ -28,7 +25,7 @@ internal sealed partial class RolloutFiles(string folder, TimeProvider time, ILo
             foreach (var file in Directory.GetFiles(folder, "rollout-*.json"))
             {
                 var stored = AtomicFile.ReadJson(file, RolloutJson.Default.StoredRollout).Value;
-                if (stored is not null && (time.GetUtcNow() - stored.At).Duration() < LongestAbsence)
+                if (stored is not null && (time.GetUtcNow() - stored.At).Duration() < Rollout.LongestAbsence)
                 {
                     unfinished.Add(stored);
                     continue;

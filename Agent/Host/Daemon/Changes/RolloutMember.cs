@@ -9,13 +9,14 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Daemon.Changes;
 
 /// <summary>Carries out a rollout's steps through the control socket, where they take turns with the operators' commands.</summary>
-internal sealed class RolloutMember(StateDirectory state, Func<RevisionEnvelope> held, Action<RolloutProgress> store) : IRolloutMember
+internal sealed class RolloutMember(RolloutStart start, StateDirectory state, Func<RevisionEnvelope> held, Action<RolloutProgress> store)
+    : MemberHost(start)
 {
     private readonly Members _members = Members.ThroughAgent(state.Path);
 
-    public RevisionEnvelope Held => held();
+    protected override RevisionEnvelope Held => held();
 
-    public IReadOnlyList<NodeReport> Reports(IReadOnlyList<string> nodes)
+    protected override IReadOnlyList<NodeReport> Reports(IReadOnlyList<string> nodes)
     {
         try
         {
@@ -27,7 +28,7 @@ internal sealed class RolloutMember(StateDirectory state, Func<RevisionEnvelope>
         }
     }
 
-    public CommandResult Commit(RevisionEnvelope replaced, ClusterTopology topology) => Try(() =>
+    protected override CommandResult Commit(RevisionEnvelope replaced, ClusterTopology topology) => Try(() =>
     {
         var commit = new MemberCommit(JoinSecret.Of(state).With(replaced), _members);
         if (commit.Obstacle(topology, without: null) is { } obstacle)
@@ -35,10 +36,14 @@ internal sealed class RolloutMember(StateDirectory state, Func<RevisionEnvelope>
         commit.Commit(commit.Sign(topology), topology);
     });
 
-    public CommandResult Send(AgentCommand command) =>
-        Try(() => ControlClient.Ask(state.Path, new ControlRequest(command.Verb, command.Group, command.Target)));
+    public override Task<CommandResult> SendAsync(AgentCommand command) =>
+        Task.FromResult(Try(() => ControlClient.Ask(state.Path, new ControlRequest(command.Verb, command.Group, command.Target))));
 
-    public void Store(RolloutProgress progress) => store(progress);
+    public override Task StoreAsync(RolloutProgress progress)
+    {
+        store(progress);
+        return Task.CompletedTask;
+    }
 
     private static CommandResult Try(Action step)
     {

@@ -3,76 +3,46 @@ using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Changes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
 
 /// <summary>
-/// What a rollout expects of its revision, and what was wrong already. Portals of 0.2.0 read and write the required properties too.
+/// A staged rollout, as the portal stores it. Portals of 0.2.0 read and write the required properties too.
 /// </summary>
-internal sealed record TrialBaseline
+internal sealed record StagedBaseline : HarmBaseline
 {
     /// <summary>A deadtime that was far too long by mistake must not slow down its own correction.</summary>
     private const int LongestOldDeadtimeMs = 10_000;
 
-    /// <value>The revision on trial.</value>
-    public required long Revision { get; init; }
-
     /// <value>See <see cref="Data.ClusterHead.LastInForce"/>. Null: stored by 0.2.0 or earlier.</value>
     public long? InForce { get; init; }
-
-    /// <value>Nodes that reported, and the peers that each heard.</value>
-    public required IReadOnlyDictionary<string, IReadOnlyList<string>> Peers { get; init; }
-
-    /// <value>Nodes that had quorum.</value>
-    public required IReadOnlyList<string> Quorate { get; init; }
-
-    /// <value>The groups that the revision wants served, except those that were down already.</value>
-    public required IReadOnlyList<string> Running { get; init; }
-
-    /// <value>The virtual services that the revision wants served, except those that were down already.</value>
-    public required IReadOnlyList<string> Served { get; init; }
 
     /// <value>How long a node is watched after it has taken the revision: a loss needs deadtime to show, and a report a second to come.</value>
     public required TimeSpan Watch { get; init; }
 
     public Staging Staging { get; init; } = new();
 
-    /// <value>The groups that ran, by their old names. Null: as <see cref="Running"/>.</value>
-    public IReadOnlyList<string>? Ran { get; init; }
-
-    /// <value>The keys of the harmful problems, and of <see cref="Fault"/>. Null: stored by 0.2.0 or earlier.</value>
-    public IReadOnlyList<string>? Known { get; init; }
-
-    /// <value>What a failover relied on, as keys of <see cref="Fault"/>: each group's standbys, and each node's fence devices.</value>
-    public IReadOnlyList<string> Reserves { get; init; } = [];
-
-    /// <value>The virtual services that no node has checked before, so a standby's failing checks may be an old fault.</value>
-    public IReadOnlyList<string> NewServices { get; init; } = [];
-
     public IReadOnlyList<NewServer> NewServers { get; init; } = [];
-
-    public IReadOnlyList<ExpectedAnswer> Answers { get; init; } = [];
 
     /// <value>By group. Null: stored by 0.4.0 or earlier.</value>
     public IReadOnlyDictionary<string, string>? Owners { get; init; }
 
-    public DateTimeOffset StartedAt { get; init; }
+    /// <value>The groups that the move back may have pinned.</value>
+    public IReadOnlyList<string> Pinned { get; init; } = [];
 
     public long RollbackTarget() => InForce ?? Revision - 1;
 
-    /// <summary>Something is not served, or not safe.</summary>
-    public static bool IsHarm(ClusterProblem problem) =>
-        problem.Severity == ProblemSeverity.Critical || problem.Code is ProblemCode.GroupIncomplete or ProblemCode.FenceDeviceDown
-        || problem is { Severity: ProblemSeverity.Warning, Code: ProblemCode.GroupDown or ProblemCode.AddressNowhere };
-
-    /// <summary>The key of a fault on one node.</summary>
-    /// <param name="kind">failed or unfit for a group, dead for a virtual service, or the code of a warning.</param>
-    public static string Fault(string kind, string node, string subject = "") => $"{kind} {node} {subject}";
+    public HarmScope ScopeOf(IReadOnlySet<string> released, bool isLast, TimeSpan age) => new(Staging, released, isLast, age)
+    {
+        IsCutOff = Staging.Order == RolloutOrder.PathsFirst && !isLast,
+        MayReplacePaths = Staging.Order is RolloutOrder.PathsFirst or RolloutOrder.Together,
+    };
 
     /// <param name="status">With the topology in force.</param>
     /// <param name="after">What the revision declares: what it takes away itself is not missed.</param>
-    public static TrialBaseline Of(ClusterStatus status, ClusterTopology before, ClusterTopology after, long revision)
+    public static StagedBaseline Of(ClusterStatus status, ClusterTopology before, ClusterTopology after, long revision)
     {
         var (view, delta) = (ClusterView.Of(status), new TopologyDelta(before, after));
         var stays = after.Nodes.Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
@@ -116,11 +86,6 @@ internal sealed record TrialBaseline
                 (2L * Math.Max(Math.Min(before.Timing.DeadtimeMs, LongestOldDeadtimeMs), after.Timing.DeadtimeMs)) + 1_500),
         };
     }
-
-    private static IEnumerable<string> ReservesOf(ClusterView view) =>
-        view.Groups.SelectMany(group => (group.Plan?.Candidates ?? []).Where(c => c.Verdict != "ruled-out")
-            .Select(c => Fault("standby", c.Node, group.Name)))
-        .Concat(view.Reports.SelectMany(r => r.FenceDevices.Where(test => test.Ok).Select(test => Fault("fence", r.Node, test.Device))));
 
     private static IEnumerable<string> FaultsOf(NodeReport report, TopologyDelta delta, List<Group> running)
     {

@@ -2,20 +2,21 @@ using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Changes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Trials;
 
-public sealed class TrialJudgeTests
+public sealed class HarmTests
 {
     private static readonly ClusterStatus Before = Pictures.Healthy(Samples.Topology("c"), "lb1")
         .With("lb1", r => r with { Checks = [new CheckReport { Service = "http", RealServer = "192.0.2.21:80", State = CheckState.Up }] });
 
-    private static readonly TrialBaseline Baseline =
-        TrialBaseline.Of(Before, Before.Topology, Before.Topology, revision: 2) with { StartedAt = Pictures.Now.AddSeconds(-10) };
+    private static readonly StagedBaseline Baseline =
+        StagedBaseline.Of(Before, Before.Topology, Before.Topology, revision: 2) with { StartedAt = Pictures.Now.AddSeconds(-10) };
 
     [Fact]
-    public void Nothing_lost_is_no_harm() => Assert.Null(Harm(Before));
+    public void Nothing_lost_is_no_harm() => Assert.Null(HarmIn(Before));
 
     [Theory]
     [InlineData("lb2 disconnected from the portal", "portal")]
@@ -26,7 +27,7 @@ public sealed class TrialJudgeTests
     [InlineData("no real server of http answers", "service")]
     [InlineData("no real server of http passes its check (192.0.2.22:80: HTTP 404)", "check")]
     [InlineData("lb2 rejected the revision: bad hash", "refused")]
-    public void What_was_well_and_is_not_is_harm(string expected, string what) => Assert.Equal(expected, Harm(what switch
+    public void What_was_well_and_is_not_is_harm(string expected, string what) => Assert.Equal(expected, HarmIn(what switch
     {
         "portal" => Before.WithNode("lb2", n => n with { Connected = false }),
         "silent" => Before.WithNode("lb2", n => n with { ReportedAt = Pictures.Now.AddSeconds(-6) }),
@@ -47,7 +48,7 @@ public sealed class TrialJudgeTests
         var now = (Before with { Cluster = Before.Cluster with { Revision = 2 } })
             .With("lb1", r => r with { RevisionNumber = 2, Groups = [blocked] });
 
-        var finding = TrialJudge.Of(Baseline, ClusterView.Of(now), new HashSet<string> { "lb1" }, isLast, TimeSpan.Zero);
+        var finding = Gravest(Baseline, ClusterView.Of(now), new HashSet<string> { "lb1" }, isLast, TimeSpan.Zero);
         Assert.Equal("vip cannot be stopped on lb1: exit code 1", finding?.Text.ToString());
     }
 
@@ -58,7 +59,7 @@ public sealed class TrialJudgeTests
     {
         var now = Before.With("lb1", r => Failed(r, "address", GroupState.Stopped, "long ago", Pictures.Now.AddHours(-1)))
             .With("lb2", r => Failed(r, "app", state, error, Pictures.Now));
-        Assert.Equal("vip is not running on any node; its resource app failed on lb2 (exit code 7)", Harm(now));
+        Assert.Equal("vip is not running on any node; its resource app failed on lb2 (exit code 7)", HarmIn(now));
 
         static NodeReport Failed(NodeReport report, string resource, GroupState state, string? error, DateTimeOffset at) => report with
         {
@@ -88,19 +89,19 @@ public sealed class TrialJudgeTests
         var after = Before.Topology with { Groups = [group with { Resources = [.. group.Resources, typo] }] };
         var warned = Before.With("lb1", r => r with { Warnings = ["route-shadowed 192.0.0.0/8: counts as directly connected"] });
 
-        Assert.Equal(FindingKind.Certain, Judge(TrialBaseline.Of(Before, Before.Topology, after, revision: 2), warned, "lb1")?.Kind);
-        Assert.Null(Judge(TrialBaseline.Of(warned, Before.Topology, after, revision: 2), warned, "lb1"));
+        Assert.Equal(FindingKind.Certain, Judge(StagedBaseline.Of(Before, Before.Topology, after, revision: 2), warned, "lb1")?.Kind);
+        Assert.Null(Judge(StagedBaseline.Of(warned, Before.Topology, after, revision: 2), warned, "lb1"));
     }
 
     [Fact]
     public void Nodes_that_do_not_have_it_yet_are_not_judged() =>
-        Assert.Null(Harm(Before.WithNode("web2", n => n with { Connected = false })));
+        Assert.Null(HarmIn(Before.WithNode("web2", n => n with { Connected = false })));
 
     [Fact]
     public void What_the_revision_itself_takes_away_is_not_missed()
     {
         var without = Before.Topology with { Groups = [], VirtualServices = [], Nodes = [.. Before.Topology.Nodes.SkipLast(1)] };
-        var baseline = TrialBaseline.Of(Before, Before.Topology, without, revision: 2);
+        var baseline = StagedBaseline.Of(Before, Before.Topology, without, revision: 2);
         Assert.Empty(baseline.Running);
         Assert.Null(Judge(baseline,
             Before.With("lb2", r => r with { Peers = [.. r.Peers.Where(p => p.Node != "web2")], Groups = [] }), "lb2"));
@@ -109,7 +110,7 @@ public sealed class TrialJudgeTests
     [Fact]
     public void A_rollout_that_the_previous_release_began_is_judged_by_its_baseline()
     {
-        var stored = StoredJson.Read<TrialBaseline>(
+        var stored = StoredJson.Read<StagedBaseline>(
             """{"revision":2,"peers":{"lb2":["lb1"]},"quorate":["lb2"],"running":["vip"],"served":["http"],"watch":"00:00:05.5"}""");
 
         Assert.Null(Judge(stored, Before, "lb2"));
@@ -124,25 +125,28 @@ public sealed class TrialJudgeTests
         ConditionReport lack = new() { Group = "vip", Name = "ip", Kind = "host", RulesOut = true, Detail = "there is no interface eht0" };
         var now = Before.With("lb2", r => r with { Conditions = [lack with { State = ConditionState.Failing }] });
 
-        var finding = Judge(TrialBaseline.Of(Before, Before.Topology, after, revision: 2), now, "lb2");
+        var finding = Judge(StagedBaseline.Of(Before, Before.Topology, after, revision: 2), now, "lb2");
         Assert.Equal((FindingKind.Certain, "lb2 can no longer run vip, because ip fails (there is no interface eht0)"),
             (finding?.Kind, finding?.Text.ToString()));
-        Assert.Null(Judge(TrialBaseline.Of(now, Before.Topology, after, revision: 2), now, "lb2"));
+        Assert.Null(Judge(StagedBaseline.Of(now, Before.Topology, after, revision: 2), now, "lb2"));
     }
 
     [Fact]
     public void A_new_service_is_not_judged_by_the_checks_of_a_standby()
     {
-        var baseline = TrialBaseline.Of(Before, Before.Topology with { VirtualServices = [] }, Before.Topology, revision: 2);
+        var baseline = StagedBaseline.Of(Before, Before.Topology with { VirtualServices = [] }, Before.Topology, revision: 2);
 
         Assert.Null(Judge(baseline, Before.With("lb2", r => r with { Checks = [Down("192.0.2.21:80"), Down("192.0.2.22:80")] }), "lb2"));
     }
 
+    internal static HarmFinding? Gravest(StagedBaseline baseline, ClusterView view, HashSet<string> released, bool isLast, TimeSpan age) =>
+        HarmFinding.Gravest(new Harm(baseline, baseline.ScopeOf(released, isLast, age), view).Findings());
+
     private static CheckReport Down(string server) => new() { Service = "http", RealServer = server, State = CheckState.Down };
 
-    private static string? Harm(ClusterStatus now) => Judge(Baseline, now, "lb2")?.Text.ToString();
+    private static string? HarmIn(ClusterStatus now) => Judge(Baseline, now, "lb2")?.Text.ToString();
 
-    private static TrialFinding? Judge(TrialBaseline baseline, ClusterStatus now, string released) => TrialJudge.Of(baseline,
+    private static HarmFinding? Judge(StagedBaseline baseline, ClusterStatus now, string released) => Gravest(baseline,
         ClusterView.Of(now.With(released, r => r with { RevisionNumber = 2 })), new HashSet<string> { released }, isLast: false,
         age: TimeSpan.FromSeconds(10));
 }

@@ -1,8 +1,7 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Operations.Rollouts;
+namespace ClusterPortal.Shared.Status.Changes;
 
 /// <summary>
 /// Whether a director could serve a virtual service, by its checks. A standby runs them too, so it shows a mistake first.

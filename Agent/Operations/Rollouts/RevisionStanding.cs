@@ -1,0 +1,17 @@
+namespace ClusterPortal.Agent.Operations.Rollouts;
+
+/// <summary>What has become of a rollout's revision.</summary>
+internal abstract record RevisionStanding
+{
+    /// <summary>The host does not show it yet.</summary>
+    internal sealed record Awaited : RevisionStanding;
+
+    internal sealed record Newest : RevisionStanding;
+
+    /// <summary>Its last stage has passed.</summary>
+    internal sealed record InForce : RevisionStanding;
+
+    internal sealed record Undone(long By) : RevisionStanding;
+
+    internal sealed record Replaced(long By) : RevisionStanding;
+}
