@@ -71,7 +71,12 @@ def only_a_stale_standby_is_left(admin: Administrator, primary: str, first: str,
         admin.await_writes(150)
         admin.must(second, "clusterportal-agent standby")
         admin.lab.host(primary).off()
-    admin.sees(r"no-current-copy(.|\n)*accept-copy db")
+
+    def asks_for_a_choice() -> bool:
+        admin.lab.host(primary).off()  # the cluster power-cycles a lost primary, which would end the outage
+        return admin.shows(r"no-current-copy(.|\n)*accept-copy db")
+
+    admin.until("the status names accept-copy", asks_for_a_choice, 90)
     admin.must(second, "clusterportal-agent online")
     admin.lab.host(primary).on()
 
@@ -183,7 +188,7 @@ def limit_is_raised_on_the_primary_alone(admin: Administrator, primary: str, fir
     for node in primary, second:
         admin.sees(f"{node} warns.*cannot take over: max_connections")
     with power_loss(admin, first):
-        admin.sees("2 of 3 votes")
+        admin.until("the cluster switches it on again", admin.lab.host(first).group.runs)
     admin.sees(rf"db on {first}: primary")
     for node in primary, second:
         admin.must(node, raise_limit)
