@@ -107,7 +107,7 @@ public sealed class ServiceWatch
     {
         var reports = now.Reports.Where(report => _before.IsReporting(report.Node)).ToList();
         var nodes = reports.Select(report => report.Node).ToHashSet(StringComparer.Ordinal);
-        var altered = new Alterations { Groups = [.. now.Groups.Select(group => group.Name)] };
+        var altered = new Alterations { Groups = [.. now.Groups.Concat(_before.Groups).Select(group => group.Name)] };
         return new(altered, nodes, IsLast: true, reports.Select(SinceChange).Append(age).Max());
     }
 

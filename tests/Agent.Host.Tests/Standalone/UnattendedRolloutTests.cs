@@ -56,6 +56,17 @@ public sealed class UnattendedRolloutTests : IDisposable
         Assert.Equal(2, Pair.Report(1).RevisionNumber);
     }
 
+    [RootFact]
+    public void The_end_of_the_timeout_keeps_the_change()
+    {
+        Pair.Form();
+        CommitBrokenStart(options: "--timeout 1");
+
+        Pair.Until(() => Output.Contains("The change stays in force"), "the command goes on waiting");
+        Assert.Empty(StoredRollouts);
+        LetStartFail();
+    }
+
     private void LetStartFail() => File.WriteAllText(Pair.PathOf("fail"), "");
 
     private void AssertUndoneBy(long revision)
@@ -67,7 +78,7 @@ public sealed class UnattendedRolloutTests : IDisposable
     }
 
     /// <summary>Returns the process id of the command, which still waits.</summary>
-    private int CommitBrokenStart(string conditions = "")
+    private int CommitBrokenStart(string conditions = "", string options = "")
     {
         var start = $"[/usr/bin/timeout, '60', sh, -c, 'until test -e {Pair.PathOf("fail")}; do sleep 0.1; done; false']";
         var resource = $"  - {{ kind: command, name: app, start: {start}, stop: [/bin/true], monitor: [/bin/false] }}\n";
@@ -76,7 +87,7 @@ public sealed class UnattendedRolloutTests : IDisposable
 
         // A shell starts its background jobs with SIGINT ignored.
         var id = Pair.Run(1, $"env --default-signal=INT {string.Join(' ', AgentProgram.Command)} apply -f {Pair.PathOf("edit.yaml")} "
-            + $"--state-dir {Pair.StateOf(1)} >{Pair.PathOf("output")} 2>&1 </dev/null & echo $!");
+            + $"{options} --state-dir {Pair.StateOf(1)} >{Pair.PathOf("output")} 2>&1 </dev/null & echo $!");
         Pair.Until(() => Output.Contains("rollback undoes it"), "the change is not committed");
         return int.Parse(id, CultureInfo.InvariantCulture);
     }

@@ -43,6 +43,17 @@ public sealed class FailoverLossTests
         Assert.Contains("no other node can take over vip any more", watch.Reasons(now), StringComparer.Ordinal);
     }
 
+    [Fact]
+    public void A_plain_change_waits_for_the_slow_stop_of_a_renamed_group()
+    {
+        var before = Pictures.Healthy(Sample with { Groups = [Mail], VirtualServices = [] }, "lb1");
+        var renamed = before with { Topology = before.Topology with { Groups = [Mail with { Name = "post" }] } };
+        var now = ClusterView.Of(renamed.With("lb1", r => r with { Groups = [new() { Group = "mail", State = GroupState.Stopping }] }));
+        var watch = new ServiceWatch(ClusterView.Of(before), new([], []), revision: 1);
+
+        Assert.All(Enumerable.Range(0, 60), second => Assert.Null(watch.Next(now, TimeSpan.FromSeconds(second))));
+    }
+
     [Theory]
     [InlineData(false, "Suspect")]
     [InlineData(true, "Pending")]

@@ -20,11 +20,14 @@ public sealed class PlayedAgent : IAsyncDisposable
         agent.Hub.On(nameof(IAgentClient.ApplyRevision), (RevisionEnvelope r) => Take(r.Number));
         agent.Hub.On(nameof(IAgentClient.ApplyKeys), (KeyRing keys) => Keys = keys);
         agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand c) =>
-            Task.FromResult(new CommandResult(true, Findings: [$"{c.Verb} on {node}"])
+        {
+            Executes(c);
+            return Task.FromResult(new CommandResult(true, Findings: [$"{c.Verb} on {node}"])
             {
                 Description = Describes?.Invoke(c.Agent),
                 Draft = c.Draft is { } draft ? Checks?.Invoke(draft) : null,
-            }));
+            });
+        });
         _reporting = ReportAsync();
     }
 
@@ -41,6 +44,10 @@ public sealed class PlayedAgent : IAsyncDisposable
 
     /// <value>Its answer about a draft; null: it is too old to give one.</value>
     public Func<DraftCheck, DraftAnswer>? Checks { get; set; }
+
+    public Action<AgentCommand> Executes { get; set; } = _ => { };
+
+    public Func<NodeReport, NodeReport> Adjusts { get; set; } = report => report;
 
     public KeyRing? Keys { get; private set; }
 
@@ -92,6 +99,7 @@ public sealed class PlayedAgent : IAsyncDisposable
             if (revision == 0)
                 continue;
             var report = Pictures.Report(_topology, Node, Owner, revision, ++_sequence) with { KeyIds = Keys is { } k ? [k.SendWith, .. k.Keys.Select(x => (int)x.Id).Where(i => i != k.SendWith)] : [] };
+            report = Adjusts(report);
             await _agent.ReportAsync(revision == DeafWith ? report with { Peers = [] } : report with { Peers = [.. report.Peers.Where(p => p.Node != Misses)] });
         }
     }

@@ -79,6 +79,36 @@ public sealed class TrialTests(PortalFixture portal)
         Assert.All(agents, a => Assert.Equal([1, 2], a.Taken));
     }
 
+    [Fact]
+    [Trait("Suite", "extended")]
+    public async Task Another_portal_finishes_the_move_back_and_releases_its_pin()
+    {
+        var etag = await portal.CreateAsync(_topology);
+        await using var agents = await AgentsAsync(deafWith: 2);
+        string? pin = null;
+        var second = await PortalFixture.BesideAsync(portal);
+        await second.UntilAsync(_topology.Name, s => s.Nodes.All(n => n is { Connected: true, Report: not null }));
+        var operation = await ApplyAsync(etag, second);
+        foreach (var agent in agents)
+        {
+            agent.Owner = "lb2";
+            agent.Executes = command => pin = command.Target;
+            agent.Adjusts = report => report with
+            {
+                Placement = [new() { Group = "vip", Target = agent.Owner, PinnedTo = pin, Candidates = [new("lb1", "possible", 0, "")] }],
+            };
+        }
+
+        await portal.UntilAsync(_topology.Name, _ => pin == "lb1");
+        await ((IAsyncLifetime)second).DisposeAsync();
+        agents.ForEach(agent => agent.Owner = "lb1");
+
+        var ended = await portal.EndedAsync(_topology.Name, operation);
+        Assert.Equal(OperationState.RolledBack, ended.State);
+        Assert.Equal(["vip has moved back to lb1."], ended.Findings);
+        Assert.Null(pin);
+    }
+
     /// <summary>An operator reaches every agent from every portal.</summary>
     [Fact]
     public async Task An_action_reaches_an_agent_of_another_portal()
