@@ -12,7 +12,7 @@ public sealed class ExportService(LiveClusters live, RevisionStore revisions)
     private static readonly Dictionary<string, Func<ClusterTopology, IReadOnlyList<ExportedFile>>> Writers = new(StringComparer.Ordinal)
     {
         ["json"] = t => [new("topology.json", CanonicalJson.WriteIndented(t))],
-        ["yaml"] = t => [new("topology.yaml", Yaml.FromJson(CanonicalJson.Write(t)))],
+        ["yaml"] = t => [new("topology.yaml", StampedYaml(CanonicalJson.WriteIndented(t)))],
         ["heartbeat"] = t => Exporter.Heartbeat(WithPlaceholders(t)),
         ["ldirectord"] = t => Exporter.Ldirectord(WithPlaceholders(t)),
         ["ipvsadm"] = Exporter.Ipvsadm,
@@ -28,17 +28,14 @@ public sealed class ExportService(LiveClusters live, RevisionStore revisions)
             return Answers.NoCluster<IReadOnlyList<ExportedFile>>(cluster);
         if (!Writers.TryGetValue(format, out var write))
             return Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"\"{format}\" must be one of: {string.Join(", ", Formats)}.");
-        var (topology, stamp) = (head.Topology, ExportStamp.Of(head.Revision.Number, head.Revision.Hash));
-        if (revision is not (null or 0))
-        {
-            if (await revisions.FindAsync(head.Id, revision.Value, cancellationToken) is not { } found)
-                return Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {revision}.");
-            (topology, stamp) = (found.Topology, ExportStamp.Of(found.Info.Number, found.Info.Hash));
-        }
-
-        var files = write(head.Hide(topology, stamp.Revision));
-        return Answers.Ok(format == "yaml" ? [.. files.Select(file => file with { Text = $"{stamp.Comment}\n{file.Text}" })] : files);
+        if (revision is null or 0)
+            return Answers.Ok(write(head.Hide(head.Topology, head.Revision.Number)));
+        if (await revisions.FindAsync(head.Id, revision.Value, cancellationToken) is not { } found)
+            return Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {revision}.");
+        return Answers.Ok(write(head.Hide(found.Topology, found.Info.Number)));
     }
+
+    private static string StampedYaml(string json) => $"{ExportStamp.OfContent(json).Comment}\n{Yaml.FromJson(json)}";
 
     /// <summary>These files reach a shell, where asterisks would be a pattern.</summary>
     private static ClusterTopology WithPlaceholders(ClusterTopology hidden) => SecretPlaces.Rewrite(hidden, _ => "PUT-THE-SECRET-HERE");

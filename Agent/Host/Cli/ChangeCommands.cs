@@ -36,11 +36,9 @@ internal static class ChangeCommands
     {
         var path = session.Args.GetRequiredValue(Flags.File);
         var file = new TopologyFile(path, TopologyInput.ReadText(path));
-        // A file that was not exported is the source of the topology, as with Ansible, and is meant to replace whatever is there.
         // Standard input may be anybody's file, so it is not remembered.
         var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
-        var basis = isRemembered ? session.Bases.Of(file) : file.Stamp;
-        var (plan, revision) = await session.ApplyAsync(TopologyInput.Read(file), basis, file: file);
+        var (plan, revision) = await session.ApplyAsync(TopologyInput.Read(file), file: file);
         if (!session.IsDryRun && isRemembered)
             session.Bases.Applied(file, ExportStamp.Of(revision.Number, revision.Hash));
         return plan;
@@ -78,8 +76,13 @@ internal static class ChangeCommands
             var current = state.ReadRevision() ?? throw AgentStart.NotEnrolled(state);
             var newest = CanonicalJson.ReadStored(current.Document);
             var shown = parsed.GetValue(number) is { } earlier ? Find(state, earlier) ?? throw Missing(state, earlier) : newest;
-            Console.WriteLine(ExportStamp.Of(current.Number, current.Hash).Comment);
-            Console.Write(Yaml.FromJson(SparseJson.Write(Secrets.Hide(shown, newest))));
+            var hidden = Secrets.Hide(shown, newest);
+            var stamp = MemberHistory.ContentOf(hidden);
+            // Whoever asks for an earlier revision means to go back, so only the changes from now on count against that file.
+            if (parsed.GetValue(number) is not null && state.Standalone.HasKey)
+                ChangeSession.BasesOf(state, current).Exported(stamp, ExportStamp.Of(current.Number, current.Hash));
+            Console.WriteLine(stamp.Comment);
+            Console.Write(Yaml.FromJson(SparseJson.Write(hidden)));
             return ExitCodes.Ok;
         });
         return command;

@@ -54,9 +54,11 @@ internal sealed class ChangeSession
 
     public MemberHistory History => new(State, _held, _members);
 
-    public FileBases Bases => new(State.Standalone.AppliedFiles, $"{_held.Revision.ClusterId}");
+    public FileBases Bases => BasesOf(State, _held.Revision);
 
     private string Verb => Args.CommandResult.Command.Name;
+
+    public static FileBases BasesOf(StateDirectory state, RevisionEnvelope held) => new(state.Standalone.AppliedFiles, $"{held.ClusterId}");
 
     public static Command Run(Command command, TimeProvider time, Func<ChangeSession, Task> action)
     {
@@ -65,9 +67,8 @@ internal sealed class ChangeSession
         return command;
     }
 
-    /// <param name="basis">The revision that the draft was made from, if that is known.</param>
     public async Task<(ShownPlan Plan, RevisionEnvelope Revision)> ApplyAsync(
-        ClusterTopology draft, ExportStamp? basis = null, OperationRequest? action = null, TopologyFile? file = null)
+        ClusterTopology draft, OperationRequest? action = null, TopologyFile? file = null)
     {
         var printer = new Printer(Args.GetValue(Flags.Output) ?? "table");
         var output = printer.IsTable ? Console.Out : Console.Error;
@@ -84,7 +85,7 @@ internal sealed class ChangeSession
             Source = file,
             MayStop = Verb == "stop",
             Action = action,
-            Objections = planned => History.Objections(basis, planned),
+            Objections = planned => History.Objections(file, Bases, planned, Approval.IsStrict),
             Rollout = Args.GetValue(Flags.NoWait) ? null : rollout,
         }.ApplyAsync(draft, _cancel);
         if (!printer.IsTable)

@@ -34,9 +34,17 @@ internal static class ExportCommand
             // YAML is written here, where control characters are escaped without changing the document.
             var cluster = await session.ClusterAsync();
             var path = $"{cluster}/export/{(chosen == "yaml" ? "json" : chosen)}";
-            var stamp = chosen is "yaml" or "json" ? await StampAsync(session, cluster, session.Args.GetValue(revision), chosen) : null;
+            // Asked before the export, so that a change in between counts as a later one.
+            var current = await session.Portal.SendAsync(new(HttpMethod.Get, cluster));
             var query = PortalRequest.Query(("revision", session.Args.GetValue(revision)));
             var answer = (await session.Portal.GetAsync(path + query)).AsArray();
+            var stamp = ExportStamp.OfContent($"{answer.FirstOrDefault()?["text"]}");
+            var seen = session.Args.GetValue(revision) is { } number
+                ? await LaterChanges.TryStampOfAsync(session, cluster, number) : ExportStamp.Parse(current.ETag);
+            if (chosen == "json")
+                Session.BasesOf(current).ExportedAsJson(seen);
+            if (chosen == "yaml")
+                Session.BasesOf(current).Exported(stamp, seen);
             var files = answer.Select(file => chosen == "yaml"
                 ? (Name: "topology.yaml", Lines: Yaml($"{file?["text"]}", stamp, session.Args.GetValue(isShort)))
                 : (Name: Path.GetFileName($"{file?["name"]}"), Lines: $"{file?["text"]}".TrimEnd('\n').Split('\n'))).ToList();
@@ -53,22 +61,11 @@ internal static class ExportCommand
         });
     }
 
-    /// <summary>Asked before the export, so that a change in between counts as a later one.</summary>
-    private static async Task<ExportStamp?> StampAsync(Session session, string cluster, int? revision, string format)
-    {
-        var current = await session.Portal.SendAsync(new(HttpMethod.Get, cluster));
-        var stamp = revision is null ? ExportStamp.Parse(current.ETag)
-            : await LaterChanges.TryStampOfAsync(session, cluster, revision.Value);
-        if (format == "json")
-            Session.BasesOf(current).ExportedAsJson(stamp);
-        return stamp;
-    }
-
-    private static IEnumerable<string> Yaml(string json, ExportStamp? stamp, bool isShort)
+    private static IEnumerable<string> Yaml(string json, ExportStamp stamp, bool isShort)
     {
         var lines = YamlText.Lines(JsonNode.Parse(!isShort ? json : SparseJson.Write(CanonicalJson.Parse(json).Topology
             ?? throw new CliException(ExitCode.Invalid, "This CLI does not know all of the fields. Upgrade it, or omit --short."))));
-        return stamp is null ? lines : lines.Prepend(stamp.Comment);
+        return lines.Prepend(stamp.Comment);
     }
 
     private static void Write(Session session, List<(string Path, IEnumerable<string> Lines)> files)

@@ -13,17 +13,32 @@ internal static class LaterChanges
 {
     private const int MostRevisions = 1_000;
 
+    /// <summary>The search for an export's content costs a request for each revision.</summary>
+    private const int MostSearched = 100;
+
     /// <returns>Lines for the user; none if the file undoes nothing.</returns>
     public static async Task<IReadOnlyList<string>> UndoneAsync(
-        Session session, string cluster, ExportStamp basis, long newest, IReadOnlyList<TopologyChange> planned)
+        Session session, PortalAnswer current, TopologyFile file, IReadOnlyList<TopologyChange> planned)
     {
+        var cluster = Session.PathOf($"{current.Json["name"]}");
+        var newest = (long?)current.Json["revision"] ?? 0;
+        var bases = Session.BasesOf(current);
+        if (bases.Of(file) is not { } basis || basis.Revision >= newest)
+            return [];
         try
         {
-            return basis.Revision >= newest || planned.Count == 0 ? [] : await CompareAsync(session, cluster, basis, newest, planned);
+            if (file.Stamp is { NamesContent: true } content)
+                basis = await NewestWithAsync(session, cluster, content, basis);
+            var objections = await CompareAsync(session, cluster, basis, newest, planned);
+            if (objections is [] || !session.Approval.IsStrict || bases.ExportOf(file) is not { } export)
+                return objections;
+            if (!export.NamesContent && await StampOfAsync(session, cluster, export.Revision) == export)
+                export = await ContentOfAsync(session, cluster, export.Revision);
+            return StaleFile.UnlessRestore(objections, file, export);
         }
         catch (CliException e) when (!session.Approval.IsStrict)
         {
-            Terminal.Note($"warning: The file is based on revision {basis.Revision}, and later changes cannot be read. {e.Message}");
+            Terminal.Note($"warning: The file may be outdated, and later changes cannot be read. {e.Message}");
             return [];
         }
     }
@@ -41,9 +56,30 @@ internal static class LaterChanges
         }
     }
 
+    /// <summary>The newest revision with this content, if it is later than the known basis; otherwise that basis.</summary>
+    private static async Task<ExportStamp> NewestWithAsync(Session session, string cluster, ExportStamp content, ExportStamp known)
+    {
+        var recent = (await session.Portal.GetAsync($"{cluster}/revisions?limit={MostSearched}")).AsArray()
+            .Select(revision => ExportStamp.Of((long?)revision?["number"] ?? 0, $"{revision?["hash"]}"));
+        foreach (var candidate in recent.TakeWhile(one => one.Revision > known.Revision))
+        {
+            if (await ContentOfAsync(session, cluster, candidate.Revision) == content)
+                return candidate;
+        }
+
+        return known;
+    }
+
+    private static async Task<ExportStamp> ContentOfAsync(Session session, string cluster, long number) =>
+        ExportStamp.OfContent($"{(await session.Portal.GetAsync($"{cluster}/export/json?revision={number}"))[0]?["text"]}");
+
     private static async Task<IReadOnlyList<string>> CompareAsync(
         Session session, string cluster, ExportStamp basis, long newest, IReadOnlyList<TopologyChange> planned)
     {
+        if (basis.Revision >= newest)
+            return [];
+        if (basis.NamesContent && newest > MostSearched)
+            return [StaleFile.TooOld];
         if (await StampOfAsync(session, cluster, basis.Revision) != basis)
             return []; // exported from another cluster
         var since = (await session.Portal.GetAsync($"{cluster}/revisions/{newest}/diff?from={basis.Revision}")).AsArray()
@@ -52,7 +88,8 @@ internal static class LaterChanges
         var revisions = (await session.Portal.GetAsync($"{cluster}/revisions{query}")).AsArray().OfType<JsonNode>()
             .Where(revision => (long?)revision["number"] > basis.Revision).ToList();
         var me = $"{(await session.Portal.GetAsync("me"))["name"]}";
-        return StaleFile.Objections(basis, newest, StaleFile.Undone(since, planned, byOthers: revisions.Exists(r => $"{r["by"]}" != me)),
+        var undone = StaleFile.Undone(since, planned, byOthers: revisions.Exists(r => $"{r["by"]}" != me));
+        return StaleFile.Objections(basis.Revision, newest, undone,
             revisions.ConvertAll(r => $"{r["number"]} by {r["by"]}{($"{r["why"]}" is [_, ..] why ? ": " + why : "")}"));
     }
 

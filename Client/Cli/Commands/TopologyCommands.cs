@@ -165,12 +165,8 @@ internal static class TopologyCommands
         var cluster = file.Name is { } name && name.Any(char.IsAsciiLetterOrDigit) && !name.Any(char.IsControl) ? name : "-";
         var current = await FindAsync(session, cluster);
         var forecast = await ForecastAsync(session, cluster, file, current);
-        if (current is not null && Session.BasesOf(current).Of(file) is { } basis)
-        {
-            var (path, newest) = (Session.PathOf(cluster), (long?)current.Json["revision"] ?? 0);
-            forecast = forecast with { Objections = await LaterChanges.UndoneAsync(session, path, basis, newest, forecast.Plan.Changes) };
-        }
-
+        if (current is not null && forecast.Plan.Changes is [_, ..] planned)
+            forecast = forecast with { Objections = await LaterChanges.UndoneAsync(session, current, file, planned) };
         return new Change(file, cluster, current, forecast);
     }
 

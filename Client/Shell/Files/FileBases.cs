@@ -6,24 +6,24 @@ namespace ClusterPortal.Client.Shell.Files;
 
 /// <summary>
 /// Remembers which revision each of the user's files has last produced, so that their own changes are not taken for someone else's.
-/// JSON has no comments, so the latest JSON export is remembered too. Losing this record costs no more than a warning.
+/// An export has no revision number, so exports are remembered too. Losing this record costs no more than a warning.
 /// </summary>
 /// <param name="record">The file that holds it.</param>
 /// <param name="cluster">Identifies the cluster among those of all portals.</param>
 internal sealed class FileBases(string record, string cluster)
 {
     private const int MostEntries = 500;
-    private const string JsonExport = "json-export";
+    private const string Export = "-export";
+    private const string JsonExport = "json" + Export;
 
     /// <summary>The revision that the file's author has last seen; null: unknown.</summary>
-    public ExportStamp? Of(TopologyFile file)
-    {
-        var lines = Read();
-        return new[] { Find(KeyOf(file)), file.Stamp, file.IsJson ? Find(JsonExport) : null }.MaxBy(stamp => stamp?.Revision);
+    public ExportStamp? Of(TopologyFile file) =>
+        new[] { Find(KeyOf(file)), Find(file.Stamp + Export), ExportOf(file) }.MaxBy(stamp => stamp?.Revision);
 
-        ExportStamp? Find(string key) =>
-            ExportStamp.Parse(lines.FindLast(line => line.StartsWith($"{cluster} {key} ", StringComparison.Ordinal))?.Split(' ')[^1]);
-    }
+    /// <summary>The export that the file began as, if any. JSON has no comments, so the latest JSON export is assumed.</summary>
+    public ExportStamp? ExportOf(TopologyFile file) => file.IsJson ? Find(JsonExport) ?? file.Stamp : file.Stamp;
+
+    public void Exported(ExportStamp content, ExportStamp? revision) => Set(content + Export, revision);
 
     public void Applied(TopologyFile file, ExportStamp? revision) => Set(KeyOf(file), revision);
 
@@ -31,11 +31,14 @@ internal sealed class FileBases(string record, string cluster)
 
     /// <summary>After the user's own rollback, applying a corrected file undoes that rollback on purpose.</summary>
     public void ForgetApplied() => Write(Read().Where(line =>
-        !line.StartsWith(cluster + " ", StringComparison.Ordinal) || line.Contains(JsonExport, StringComparison.Ordinal)));
+        !line.StartsWith(cluster + " ", StringComparison.Ordinal) || line.Contains(Export + " ", StringComparison.Ordinal)));
 
     /// <summary>A new export to the same path is another file.</summary>
     private static string KeyOf(TopologyFile file) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Path.GetFullPath(file.Path)} {file.Stamp}")), 0, 16);
+
+    private ExportStamp? Find(string key) =>
+        ExportStamp.Parse(Read().FindLast(line => line.StartsWith($"{cluster} {key} ", StringComparison.Ordinal))?.Split(' ')[^1]);
 
     private void Set(string key, ExportStamp? revision)
     {

@@ -58,6 +58,5 @@ public sealed class OutOfServiceTests : IDisposable
         Pair.Command(1, """edit --add '/groups/vip/resources={"kind": "director", "name": "lvs"}'""");
     }
 
-    /// <summary>Without the first line, which names the revision.</summary>
-    private string Topology() => Pair.Command(1, "export").Split('\n', 2)[1];
+    private string Topology() => Pair.Command(1, "export");
 }

@@ -87,6 +87,20 @@ public sealed class RoutineChangeTests : IDisposable
     }
 
     [RootFact]
+    public void An_export_with_a_revision_number_is_restored_unless_it_was_edited()
+    {
+        Pair.Form();
+        var exported = Export(1);
+        var held = Pair.Report(1);
+        var numbered = $"# ClusterPortal revision {held.RevisionNumber}-{held.RevisionHash[..12]}.\n{exported.Split('\n', 2)[1]}";
+        Pair.Command(2, "edit --set /description=theirs");
+
+        Assert.Contains("would undo", Apply(1, numbered + "description: mine", "--allow none", exitCode: 1));
+        Assert.Contains("unchanged export", Apply(1, numbered, "--allow none"));
+        Assert.Equal(exported, Export(2));
+    }
+
+    [RootFact]
     public void Rollback_undoes_the_last_edit_also_on_a_node_that_missed_two()
     {
         Pair.Form();

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -36,7 +37,7 @@ public sealed class StaleFileTests(PortalFixture portal) : IAsyncLifetime
         var exported = await _user.OkAsync("export");
         var file = _user.Write("c.yaml", exported.Replace("first", "mine", StringComparison.Ordinal));
         await _user.OkAsync("apply", "-f", file);
-        await _user.OkAsync("apply", "-f", _user.Write("c.yaml", exported), "--allow", "none");
+        await _user.OkAsync("apply", "-f", _user.Write("c.yaml", Edited(exported)), "--allow", "none");
         await AddVipAsync();
 
         var refused = await _user.RunAsync(7, ["apply", "-f", file, "--allow", "interruption"]);
@@ -55,6 +56,37 @@ public sealed class StaleFileTests(PortalFixture portal) : IAsyncLifetime
         await AddVipAsync();
         Assert.Contains(Undone, (await _user.RunAsync(0, ["apply", "-f", file])).Errors, StringComparison.Ordinal);
         Assert.Equal(3, Revision);
+    }
+
+    [Theory]
+    [InlineData("short")]
+    [InlineData("json")]
+    [InlineData("downloaded")]
+    [InlineData("numbered")]
+    public async Task An_outdated_export_is_restored_unless_it_was_edited(string kind)
+    {
+        var before = await DownloadAsync();
+        var exported = kind switch
+        {
+            "short" => await _user.OkAsync("export", "--short"),
+            "json" => await _user.OkAsync("export", "-o", "json"),
+            "numbered" => $"# ClusterPortal revision 1-{portal.Live.Find(_name)!.Head.Revision.Hash[..12]}.\n{before.Split('\n', 2)[1]}",
+            _ => before,
+        };
+        using var theirs = await portal.ChangeAsync(_name, t => t with { Nodes = [.. t.Nodes.Select(n => n with { Priority = 7 })] });
+
+        var refused = await _user.RunAsync(7, ["apply", "-f", _user.Write("edited", Edited(exported)), "--allow", "none"]);
+        Assert.Contains("would undo", refused.Errors, StringComparison.Ordinal);
+        await _user.OkAsync("apply", "-f", _user.Write("unchanged", exported), "--allow", "none");
+        Assert.Equal((3, before), (Revision, await DownloadAsync()));
+    }
+
+    private static string Edited(string export) => export.Replace("first", "edited", StringComparison.Ordinal);
+
+    private async Task<string> DownloadAsync()
+    {
+        using var admin = portal.Admin();
+        return $"{JsonNode.Parse(await admin.GetStringAsync($"/api/v1/clusters/{_name}/export/yaml"))![0]!["text"]}";
     }
 
     private async Task AddVipAsync()

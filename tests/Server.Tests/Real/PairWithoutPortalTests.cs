@@ -70,7 +70,7 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         Assert.Single(results, result => result.Contains("Revision 3 ", StringComparison.Ordinal));
         Assert.Equal(Agent(1, "export"), Agent(2, "export"));
         Agent(2, "rollback 2");
-        Assert.Equal(first.Split('\n')[1..], Agent(1, "export").Split('\n')[1..]); // the first line names the revision
+        Assert.Equal(first, Agent(1, "export"));
 
         Agent(2, "standby"); // so that the split gives the VIP no second owner
         hosts.Network.Isolate(2);

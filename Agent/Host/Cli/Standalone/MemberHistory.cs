@@ -11,29 +11,55 @@ namespace ClusterPortal.Agent.Host.Cli.Standalone;
 internal sealed class MemberHistory(StateDirectory state, JoinSecret held, Members members)
 {
     /// <summary>The revision that the current one has replaced, which is the same on every node; null: no member has it.</summary>
-    public ClusterTopology? Previous() => held.Revision.PreviousHash is [_, ..] hash ? Find(hash) : null;
+    public ClusterTopology? Previous() => Find(held.Revision.PreviousHash);
 
     /// <summary>Null: no member that answers has it.</summary>
     public ClusterTopology? Ancestor(long number) =>
         held.Revision.Lineage?.Ancestors.Where(one => one.Number == number).Select(one => Find(one.Hash)).LastOrDefault();
 
     /// <summary>Against a file that would undo what was changed since its export.</summary>
-    public IReadOnlyList<string> Objections(ExportStamp? basis, IReadOnlyList<TopologyChange> planned)
+    public IReadOnlyList<string> Objections(TopologyFile? file, FileBases bases, IReadOnlyList<TopologyChange> planned, bool isStrict)
     {
-        if (basis is null || planned.Count == 0 || held.Revision.Hash.StartsWith(basis.Hash, StringComparison.Ordinal))
+        // A file that was not exported is the source of the topology, as with Ansible, and is meant to replace whatever is there.
+        if (file?.Stamp is not { } export || planned.Count == 0)
             return [];
-        if (Find(basis.Hash) is { } exported)
-        {
-            return StaleFile.Objections(basis, held.Revision.Number,
-                StaleFile.Undone([.. TopologyDiff.Compute(exported, held.Topology)], planned, byOthers: true), revisions: []);
-        }
-
-        // A recent number with an unknown hash is that of another cluster, which the file is to rebuild.
-        return state.Standalone.Numbers() is not [var oldest, ..] || basis.Revision >= oldest ? []
-            : [$"The file is based on revision {basis.Revision}, which no member keeps. It may undo later changes; export again."];
+        var objections = Undone(export, bases.Of(file) ?? export, planned);
+        if (objections is [] || !isStrict)
+            return objections;
+        if (!export.NamesContent && Find(export.Hash) is { } exported)
+            export = ContentOf(exported);
+        return StaleFile.UnlessRestore(objections, file, export);
     }
 
-    private ClusterTopology? Find(string hash) =>
-        (state.Standalone.Find(hash) ?? members.Revision(held.Topology.Nodes.Select(node => node.Name), hash)) is { } found
-            ? CanonicalJson.ReadStored(found.Document) : null;
+    public static ExportStamp ContentOf(ClusterTopology topology) =>
+        ExportStamp.OfContent(CanonicalJson.WriteIndented(Secrets.Hide(topology)));
+
+    private IReadOnlyList<string> Undone(ExportStamp export, ExportStamp seen, IReadOnlyList<TopologyChange> planned)
+    {
+        var oldest = held.Revision.Number;
+        // The node's own files also have the edits that lost against another.
+        foreach (var revision in NewestFirst().Concat(state.Standalone.Earlier()))
+        {
+            oldest = Math.Min(oldest, revision.Number);
+            var topology = CanonicalJson.ReadStored(revision.Document);
+            if (!revision.Hash.StartsWith(seen.Hash, StringComparison.Ordinal) && ContentOf(topology) != export)
+                continue;
+            var undone = StaleFile.Undone([.. TopologyDiff.Compute(topology, held.Topology)], planned, byOthers: true);
+            return StaleFile.Objections(revision.Number, held.Revision.Number, undone, revisions: []);
+        }
+
+        var isOfAnotherCluster = oldest == 1 || seen.Revision >= oldest;
+        return isOfAnotherCluster ? [] : [StaleFile.TooOld];
+    }
+
+    private IEnumerable<RevisionEnvelope> NewestFirst()
+    {
+        for (var revision = held.Revision; revision is not null; revision = Fetch(revision.PreviousHash))
+            yield return revision;
+    }
+
+    private ClusterTopology? Find(string hash) => Fetch(hash) is { } found ? CanonicalJson.ReadStored(found.Document) : null;
+
+    private RevisionEnvelope? Fetch(string hash) => hash.Length == 0 ? null
+        : state.Standalone.Find(hash) ?? members.Revision(held.Topology.Nodes.Select(node => node.Name), hash);
 }
