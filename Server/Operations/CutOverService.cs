@@ -64,7 +64,7 @@ public sealed class CutOverService(
 
         async Task<CommandResult?> AskAsync(string node, AgentCommand command)
         {
-            var result = await agents.AskAsync(cluster, node, command, AnswerWithin, cancellation);
+            var result = await agents.AskAsync(cluster, node, command with { Target = run?.Now.Id.ToString() }, AnswerWithin, cancellation);
             if (result.Value?.CutOver is { Report: not null } answer)
                 revision?.Answered(node, command, answer);
             return result.Value;
@@ -116,7 +116,24 @@ public sealed class CutOverService(
         }
         catch (CutOverException e)
         {
+            await EndTurnAsync(run, head);
             throw new OperationFailedException(e.Reason);
+        }
+
+        await EndTurnAsync(run, head);
+    }
+
+    /// <summary>An interrupted operation keeps its turn at the agents, for the portal that resumes it.</summary>
+    private async Task EndTurnAsync(OperationRun run, ClusterHead head)
+    {
+        var end = new AgentCommand(Guid.Empty, CutOverStep.Verb, Target: run.Now.Id.ToString()) { Step = CutOverStep.End };
+        try
+        {
+            await Task.WhenAll(head.Topology.Nodes.Select(node => agents.AskAsync(head.Id, node.Name, end, AnswerWithin, run.Ending)));
+        }
+        catch (OperationCanceledException)
+        {
+            // The operation has its result, and the turn expires by itself.
         }
     }
 

@@ -71,7 +71,7 @@ public sealed record AgentWelcome(string Cluster, string Node, KeyRing Keys, Rev
 /// and to them are dropped, and come back by themselves); run-check (service, real server or all of them); self-test (service).
 /// </param>
 /// <param name="Group">For move, restart and cleanup.</param>
-/// <param name="Target">For move, fence and confirm-fenced: the node.</param>
+/// <param name="Target">For move, fence and confirm-fenced: the node. For cut-over: the operation that takes the agent's turn.</param>
 public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, string? Target = null)
 {
     /// <value>For drill: the nodes that are no longer heard.</value>

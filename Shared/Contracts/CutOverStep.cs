@@ -31,4 +31,7 @@ public static class CutOverStep
 
     /// <summary>After all nodes are restored: ends Pacemaker's maintenance, and completes the hand-back.</summary>
     public const string Resume = "resume";
+
+    /// <summary>Lets the next take-over or hand-back begin at once.</summary>
+    public const string End = "end";
 }

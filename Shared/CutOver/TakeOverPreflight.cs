@@ -61,7 +61,9 @@ internal sealed class TakeOverPreflight(ClusterTopology topology, long revision,
     }
 
     private IEnumerable<Sentence> Lagging(Dictionary<string, CutOverAnswer> found) => found.Where(a => a.Value.Revision != _revision)
-        .Select(a => (Sentence)$"{a.Key} has not applied revision {_revision} yet. Try again when it does.");
+        .Select(a => a.Value.Revision > _revision
+            ? (Sentence)$"The topology was changed meanwhile: {a.Key} has revision {a.Value.Revision}. Run the take-over again."
+            : $"{a.Key} has not applied revision {_revision} yet. Try again when it does.");
 
     private async Task<FileReview> ReviewAsync(Dictionary<string, CutOverAnswer> found)
     {

@@ -124,6 +124,25 @@ public sealed class AgentDaemonTests : IDisposable
             draft.Pings, (address, _) => address.ToString() == "192.0.2.2" ? TimeSpan.Zero : null, CancellationToken.None));
     }
 
+    [Fact]
+    public async Task The_cut_overs_of_two_portals_take_turns()
+    {
+        await using var daemon = Daemon(StateDirectory.Open(_folder["a"]));
+        daemon.Start();
+        var first = new AgentCommand(Guid.Empty, CutOverStep.Verb, Target: $"{Guid.NewGuid()}") { Step = CutOverStep.Inspect };
+        var second = first with { Target = $"{Guid.NewGuid()}" };
+
+        Assert.False(await MustWaitAsync(first));
+        Assert.True(await MustWaitAsync(second with { Step = CutOverStep.End }));
+        Assert.True(await MustWaitAsync(second));
+        Assert.False(await MustWaitAsync(second with { Target = null }));
+        Assert.False(await MustWaitAsync(first with { Step = CutOverStep.End }));
+        Assert.False(await MustWaitAsync(second));
+
+        async Task<bool> MustWaitAsync(AgentCommand command) =>
+            (await daemon.Duties.Commands.ExecuteAsync(command)).Error?.StartsWith("another take-over", StringComparison.Ordinal) == true;
+    }
+
     /// <summary>Without a revision each handler refuses or has nothing to do.</summary>
     [Fact]
     public async Task Each_verb_is_accepted_from_its_senders_and_from_no_other()

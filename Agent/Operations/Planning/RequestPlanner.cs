@@ -106,7 +106,8 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
                 ? Standing.Mark(then, now) : null,
             Notes = [.. Unfinished(status, draft is not null && refusal is null), .. outcome.Answer.Notes, .. planner.Restarts(),
                 .. Unstaged(staging), .. TimingNotes.LongLeases(timing), .. plan.Notes, .. AnycastNotes.Of(before, after),
-                .. VirtualMacNotes.Of(before, after), .. ConntrackNotes.Of(before, after), .. Drains.Notes(planner.Hurt(), after)],
+                .. VirtualMacNotes.Of(before, after), .. ConntrackNotes.Of(before, after), .. Drains.Notes(planner.Hurt(), after),
+                .. Disturbed(situation.Status)],
         };
     }
 
@@ -114,6 +115,11 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
         ? [Sentence.Text($"The rollout of revision {status.Cluster.Revision} was not finished. "
             + $"This change also gives its edits to the nodes that lack them.")]
         : [];
+
+    /// <summary>These operations keep no change out, because the change may be what ends an outage.</summary>
+    private static IEnumerable<string> Disturbed(ClusterStatus status) => status.Operations
+        .Where(o => o is { State: OperationState.Running, Kind: OperationKind.Drill or OperationKind.TakeOver or OperationKind.HandBack })
+        .Take(1).Select(_ => Sentence.Text($"A drill, take-over or hand-back is in progress. This change can make it fail."));
 
     private static IEnumerable<string> Unstaged(Staging staging) => staging.Obstacle is not { } why ? []
         : staging.Order == RolloutOrder.PathsFirst

@@ -15,6 +15,8 @@ internal sealed class CutOverHosts(ClusterTopology topology) : IAsyncDisposable
 
     public TaskCompletionSource Stalled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    public List<AgentCommand> Commands { get; } = [];
+
     public string Cluster => topology.Name;
 
     public static async Task<CutOverHosts> StartAsync(PortalFixture portal, bool takenOver = false)
@@ -63,6 +65,7 @@ internal sealed class CutOverHosts(ClusterTopology topology) : IAsyncDisposable
     {
         lock (_reports)
         {
+            Commands.Add(command);
             if (Stalls(command.Step))
             {
                 Stalled.TrySetResult();

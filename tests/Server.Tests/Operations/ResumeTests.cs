@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.EntityFrameworkCore;
@@ -28,6 +29,8 @@ public sealed class ResumeTests(PortalFixture portal)
         Assert.All(ended, o => Assert.Equal((OperationState.Done, null), (o.State, o.Error)));
         Assert.All(ended.SelectMany(o => o.Steps), step => Assert.Equal(OperationState.Done, step.State));
         Assert.True(taken.All(r => !r.Observing) && returned.All(r => r.Observing));
+        Assert.All(taken.Commands, command => Assert.Equal($"{takeOver.Id}", command.Target));
+        Assert.Equal(CutOverStep.End, taken.Commands[^1].Step);
     }
 
     [Theory]
@@ -41,6 +44,10 @@ public sealed class ResumeTests(PortalFixture portal)
         var operation = await StartAsync(portal, hosts, kind);
         await hosts.Stalled.Task.WaitAsync(Wait.Patience);
 
+        using var admin = portal.Admin();
+        using var plan = await admin.PostAsJsonAsync(
+            $"/api/v1/clusters/{hosts.Cluster}/actions/plan", new { kind = "standby", node = "lb2" });
+        Assert.Contains("hand-back is in progress", await plan.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         using var edit = await portal.ChangeAsync(hosts.Cluster, t => t with { Groups = [], VirtualServices = [] });
         Assert.True(edit.IsSuccessStatusCode, await edit.Content.ReadAsStringAsync());
         hosts.StopGroups();

@@ -70,7 +70,7 @@ internal sealed class MemberCutOver(JoinSecret held, string self, Members local,
         }
         finally
         {
-            await Task.WhenAll(reached.Select(node => AskAsync(node, new(_id, CutOverStep.Verb) { Step = Members.EndStep })));
+            await Task.WhenAll(reached.Select(node => AskAsync(node, new(_id, CutOverStep.Verb) { Step = CutOverStep.End })));
         }
     }
 

@@ -53,7 +53,7 @@ internal sealed class CommandTable(
         new(RolloutDriver.Verb, Socket: call => rollouts.Answer(call.Request)),
         new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
-        new(CutOverStep.Verb, Portal: cutOver.StepAsync, Socket: call => control.CutOver(call.Command),
+        new(CutOverStep.Verb, Portal: cutOver.StepFromPortalAsync, Socket: call => control.CutOver(call.Command),
             Member: c => members.CutOver(c, cutOver)),
         new(SoleCopy.Verb, Socket: call => replicas.WriteAlone(call.Request)),
         new(SoleCopy.UnverifiedVerb, Socket: call => replicas.WriteAlone(call.Request)),

@@ -16,16 +16,38 @@ internal sealed class CutOverCommands(
     /// <summary>After this the answer is that the step is under way. The control socket and the portal wait 10 s.</summary>
     private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TurnLasts = TimeSpan.FromSeconds(20);
     private static readonly CommandResult UnderWay = new(Ok: true) { CutOver = new CutOverAnswer(null) };
 
     private readonly Retirement _retirement = new(observer.File);
     private readonly Dictionary<string, (Task<CommandResult> Result, Instant AskedAt)> _steps = new(StringComparer.Ordinal);
+    private Guid _turnOf;
+    private Instant _turnEnds = Instant.Past;
 
     public bool Observing => observer.Observing;
 
     public Task<CommandResult> StepAsync(AgentCommand command) => memory.Topology is null
         ? Task.FromResult(CommandResult.Refused($"The agent of {memory.Identity.Node} has not joined the cluster yet."))
         : RunAsync(command.Step ?? "", () => CarryOut(command));
+
+    /// <summary>A portal names no operation if it only collects files, or is older than 0.6.0.</summary>
+    public Task<CommandResult> StepFromPortalAsync(AgentCommand command) =>
+        Guid.TryParse(command.Target, out var operation) ? StepInTurnAsync(operation, command) : StepAsync(command);
+
+    /// <summary>For one operation at a time: a second would take the first one's steps for a failure, and undo them.</summary>
+    public async Task<CommandResult> StepInTurnAsync(Guid operation, AgentCommand command)
+    {
+        var isEnd = command.Step == CutOverStep.End;
+        lock (_steps)
+        {
+            if (operation != _turnOf && LeaseClock.Now < _turnEnds)
+                return CommandResult.Refused($"another take-over or hand-back runs. If it was killed, wait {TurnLasts.TotalSeconds} s.");
+            _turnOf = operation;
+            _turnEnds = isEnd ? Instant.Past : LeaseClock.Now + TurnLasts;
+        }
+
+        return isEnd ? new(Ok: true) : await StepAsync(command);
+    }
 
     public Task<CommandResult> OnlineFromPortalAsync() =>
         observer.Observing ? OnlineAsync(force: false, "portal") : Task.FromResult(others.SetStandby(standby: false, "portal"));

@@ -1,8 +1,6 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Inspection.Readiness;
 using ClusterPortal.Agent.Host.Peers.Relay;
-using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.State.Events;
@@ -14,11 +12,9 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 internal sealed class MemberCommands(
     StateDirectory state, AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay)
 {
-    private static readonly TimeSpan TurnLasts = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(1);
 
     private readonly Lock _storing = new();
-    private (Guid Command, Instant Ends) _turn = (Guid.Empty, Instant.Past);
     private volatile Task<List<NodeEvent>>? _reading;
 
     /// <summary>If the command has a target, the earlier revision whose hash starts with it.</summary>
@@ -56,21 +52,8 @@ internal sealed class MemberCommands(
         }
     }
 
-    /// <summary>For one command at a time: a second would take the first one's steps for a failure, and undo them.</summary>
-    public RelayAnswer CutOver(AgentCommand command, CutOverCommands steps)
-    {
-        var isEnd = command.Step == Members.EndStep;
-        lock (_storing)
-        {
-            if (Refusal() is { } refusal)
-                return refusal;
-            if (command.Id != _turn.Command && LeaseClock.Now < _turn.Ends)
-                return new(new(Ok: false, $"another take-over or hand-back runs. If it was killed, wait {TurnLasts.TotalSeconds} s."));
-            _turn = (command.Id, isEnd ? Instant.Past : LeaseClock.Now + TurnLasts);
-        }
-
-        return new(isEnd ? new(Ok: true) : steps.StepAsync(command).GetAwaiter().GetResult());
-    }
+    public RelayAnswer CutOver(AgentCommand command, CutOverCommands steps) =>
+        Refusal() ?? new(steps.StepInTurnAsync(command.Id, command).GetAwaiter().GetResult());
 
     /// <summary>Passes a command from the control socket to the members that the request names, which may include this one.</summary>
     public ControlResponse Ask(ControlRequest request, Func<AgentCommand, RelayAnswer> here)

@@ -17,9 +17,6 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
     /// <summary>The few latest events, and as many as a user may ask for.</summary>
     public const string EventsVerb = "events", HistoryVerb = "event-history";
 
-    /// <summary>The step of a cut-over that lets the next command begin.</summary>
-    public const string EndStep = "end";
-
     /// <summary>An agent that has only just started may miss the first question.</summary>
     public const int FirstTries = 3;
 
