@@ -10,7 +10,10 @@ public sealed record CutOverAnswer(CutOverReport? Report)
     /// <value>The nodes that it exchanges heartbeats with.</value>
     public IReadOnlyList<string> Peers { get; init; } = [];
 
-    /// <value>For <see cref="CutOverStep.Collect"/>, each named by its absolute path. They hold secrets.</value>
+    /// <value>
+    /// For <see cref="CutOverStep.Collect"/>, each named by its absolute path. They hold secrets.
+    /// For <see cref="CutOverStep.Rehearse"/>, the lines about keepalived in the conditions' scripts.
+    /// </value>
     public IReadOnlyList<ImportFile> Files { get; init; } = [];
 
     /// <value>For <see cref="CutOverStep.Rehearse"/>: the results for each group that the node may run.</value>

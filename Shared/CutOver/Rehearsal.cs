@@ -1,3 +1,4 @@
+using System.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Topology;
@@ -5,9 +6,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.CutOver;
 
 /// <summary>Which nodes could run each group, by one run of its conditions on every node.</summary>
-/// <param name="results">By node, then by the groups that it may run. A node that could not be asked is missing.</param>
-internal sealed class Rehearsal(
-    ClusterTopology topology, Dictionary<string, IReadOnlyDictionary<string, IReadOnlyList<ConditionReport>>> results)
+/// <param name="results">By node. A node that could not be asked is missing.</param>
+internal sealed class Rehearsal(ClusterTopology topology, Dictionary<string, CutOverAnswer> results)
 {
     private bool IsComplete => results.Count == topology.Nodes.Count;
 
@@ -17,7 +17,7 @@ internal sealed class Rehearsal(
     {
         var answers = await Task.WhenAll(asked.Select(node => nodes.TryAsync(CutOverStep.Rehearse, node)));
         return new(topology, answers.Where(one => one.Answer?.Conditions is not null)
-            .ToDictionary(one => one.Node, one => one.Answer!.Conditions!, StringComparer.Ordinal));
+            .ToDictionary(one => one.Node, one => one.Answer!, StringComparer.Ordinal));
     }
 
     public IEnumerable<Sentence> Notes() => topology.Nodes.Where(node => !results.ContainsKey(node.Name)).Select(node => (Sentence)
@@ -45,8 +45,16 @@ internal sealed class Rehearsal(
 
     public IEnumerable<Sentence> Objections(Dictionary<string, CutOverAnswer> found)
     {
+        foreach (var risk in results.SelectMany(one => one.Value.Files.SelectMany(script => Risks(one.Key, script))))
+            yield return risk;
         foreach (var group in Groups)
         {
+            foreach (var script in (group.Conditions ?? []).OfType<ScriptCondition>())
+            {
+                if (KeepalivedLostFailover.StopsKeepalived(string.Join(' ', script.Command)))
+                    yield return StopsKeepalived(group.Name, script.Name);
+            }
+
             foreach (var condition in (group.Conditions ?? []).Where(KeepalivedDependence.IsLikely))
                 yield return NeedsKeepalived(group, condition);
             var owners = GroupOwners.Of(group.Name, found);
@@ -72,6 +80,19 @@ internal sealed class Rehearsal(
         where before?.Of(node, g).Any(was => was.Name == bar.Name && was.State == ConditionState.Passing) == true
         select (Sentence)$"The condition {bar.Name} of {g.Name} fails on {node} without the previous software: {Detail(bar)}.";
 
+    private static IEnumerable<Sentence> Risks(string node, ImportFile script)
+    {
+        var lines = Encoding.UTF8.GetString(script.Content).Split('\n');
+        if (lines.Any(KeepalivedLostFailover.StopsKeepalived))
+            yield return StopsKeepalived(node, script.Name);
+        else if (lines.Any(KeepalivedDependence.LooksForIt))
+            yield return $"{node}: The script {script.Name} looks for keepalived, which the take-over ends. Remove that test.";
+    }
+
+    private static Sentence StopsKeepalived(string place, string script) =>
+        $"{place}: The script {script} stops or restarts keepalived, which will no longer move the VIPs. "
+        + $"Let it exit with 1 instead, and give its condition no weight.";
+
     private static Sentence NeedsKeepalived(Group group, NodeCondition condition) =>
         $"The condition {condition.Name} of {group.Name} looks for keepalived, which the take-over ends. Remove it from the topology.";
 
@@ -82,10 +103,10 @@ internal sealed class Rehearsal(
     private static bool IsForLeader(Group group, ConditionReport report) =>
         group.Conditions?.Any(condition => condition.Name == report.Name && condition.Leader == true) == true;
 
-    private List<string> Candidates(Group group) => [.. results.Keys.Where(node => results[node].ContainsKey(group.Name))];
+    private List<string> Candidates(Group group) => [.. results.Keys.Where(node => results[node].Conditions!.ContainsKey(group.Name))];
 
     private IReadOnlyList<ConditionReport> Of(string node, Group group) =>
-        results.GetValueOrDefault(node)?.GetValueOrDefault(group.Name) ?? [];
+        results.GetValueOrDefault(node)?.Conditions!.GetValueOrDefault(group.Name) ?? [];
 
     private IEnumerable<ConditionReport> Bars(string node, Group group) => Of(node, group).Where(report => report.RulesOut);
 

@@ -61,7 +61,7 @@ internal static partial class KeepalivedLostFailover
     private static bool RunsProgram(Statement statement) =>
         statement.Name is "script" or "misc_path" or "quorum_down" || statement.Name.StartsWith("notify", StringComparison.Ordinal);
 
-    private static bool StopsKeepalived(string command) => Stop().IsMatch(KeepalivedDependence.WithoutBrackets(command.Split(" #")[0]));
+    public static bool StopsKeepalived(string command) => Stop().IsMatch(KeepalivedDependence.WithoutBrackets(command.Split(" #")[0]));
 
     /// <summary>Signal 0 only asks whether the process exists.</summary>
     [GeneratedRegex(@"\b(stop|restart|disable\s+--now|p?kill|killall|killproc)\s(?!\s*-(0|s 0|HUP)\b)[^;&>]{0,100}"

@@ -77,6 +77,22 @@ public sealed class UnequalFilesTests(ITestOutputHelper output) : IDisposable
     }
 
     [RootFact]
+    [Trait("Suite", "extended")]
+    public void A_script_that_fails_over_by_stopping_keepalived_is_a_risk()
+    {
+        var script = _pair.PathOf("web.sh");
+        File.WriteAllText(script, "if false; then systemctl --no-block stop keepalived; fi");
+        Start(Tracking("/bin/sh " + script, "", 110), Tracking("/bin/sh " + script, "", 100));
+        Assert.Contains($"b: The script {script} stops", _pair.Agent(1, "take-over --allow none", exitCode: 1));
+
+        File.WriteAllText(script, "true || pgrep [k]eepalived");
+        Assert.Contains($"b: The script {script} looks for", _pair.Agent(1, "take-over --allow none", exitCode: 1));
+
+        File.WriteAllText(script, "# systemctl stop keepalived\ntest ! -e /etc/keepalived/down");
+        _pair.Agent(1, "take-over --allow none");
+    }
+
+    [RootFact]
     [Trait("Suite", "soak")]
     public void A_standby_whose_check_fails_is_a_warning_and_under_allow_a_refusal()
     {

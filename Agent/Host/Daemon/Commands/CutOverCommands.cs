@@ -121,7 +121,8 @@ internal sealed class CutOverCommands(
                 var files = new PredecessorFiles("").Collect([.. observer.Predecessors(), .. observer.File.Record?.Retired ?? []]);
                 return Answer() with { Files = files };
             case CutOverStep.Rehearse:
-                return Answer() with { Conditions = observer.Rehearse() };
+                var scripts = ConditionScripts.Read(memory.Topology!, memory.Identity.Node, memory.Redactor);
+                return Answer() with { Conditions = observer.Rehearse(), Files = scripts };
             case CutOverStep.Release when !observer.Observing:
                 release.Run();
                 return new CutOverAnswer(null); // the next process answers
