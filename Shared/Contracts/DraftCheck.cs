@@ -95,7 +95,7 @@ public sealed record DraftFinding(string Pointer, string Code, string Detail, Dr
 {
     /// <summary>
     /// The interface of a VIP, route, heartbeat path, condition or sync daemon is missing, down or without a carrier. Or no interface has
-    /// the network of a VIP or gateway, or the node's heartbeat address.
+    /// the network of a VIP or gateway, or the node's heartbeat address. Or a VIP is on another interface than its network.
     /// </summary>
     public const string InterfaceMissing = "interface-missing";
 

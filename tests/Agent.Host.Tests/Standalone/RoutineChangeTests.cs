@@ -101,6 +101,23 @@ public sealed class RoutineChangeTests : IDisposable
     }
 
     [RootFact]
+    public void A_plan_warns_of_a_VIP_on_the_wrong_interface_and_of_two_paths_on_one_socket()
+    {
+        Pair.Form();
+        Assert.Matches("eth1 has no address in the network .*, while eth0 has one", PlanVipOn("eth1"));
+        Assert.DoesNotContain("has no address", PlanVipOn("eth0"));
+        Assert.Contains("a has 10.88.0.1 and port 694 on several paths", PlanPathOn(694));
+        Assert.DoesNotContain("several paths", PlanPathOn(695));
+
+        string PlanVipOn(string link) => Pair.Command(1, $"edit --dry-run --set /groups/vip/resources/vip1/interface={link}");
+
+        string PlanPathOn(int port) => Pair.Command(1, "edit --dry-run "
+            + $$"""--add '/paths={"name": "more", "kind": "unicast", "port": {{port}}}' """
+            + """--add '/nodes/a/addresses={"path": "more", "address": "10.88.0.1"}' """
+            + """--add '/nodes/b/addresses={"path": "more", "address": "10.88.1.2"}'""");
+    }
+
+    [RootFact]
     public void Rollback_undoes_the_last_edit_also_on_a_node_that_missed_two()
     {
         Pair.Form();

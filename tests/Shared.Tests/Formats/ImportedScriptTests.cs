@@ -22,6 +22,10 @@ public class ImportedScriptTests
         Assert.DoesNotContain(Read(Tracking(command), ("check.sh", "#!/bin/sh\ntrue")).Notes, note => note.Word == "scripts-unseen");
     }
 
+    [Fact]
+    public void The_port_that_is_taken_for_the_service_is_named() =>
+        Read(Tracking("/usr/bin/curl -f http://127.0.0.1:8404/stats")).Differs("by port 8404");
+
     [Theory]
     [InlineData("ps aux | grep [k]eepalived", "looks for keepalived")]
     [InlineData("pgrep -f 'keepalive[d]'", "looks for keepalived")]

@@ -37,7 +37,7 @@ internal sealed class DraftChecker(
         var complete = await Task.WhenAll(
             pinging,
             CheckServersAsync(draft.Servers ?? [], draft.RunsPrograms == true, found),
-            RunAsync(() => network.Interfaces().Concat(network.ShadowedRoutes()), found, end),
+            RunAsync(() => network.Interfaces().Concat(network.ShadowedRoutes()).Concat(network.MisplacedVips()), found, end),
             RunAsync(() => observing ? [] : network.TakenAddresses(ownership, Probes, out probed), found, end),
             RunAsync(() => DraftRouting.Check(draft.Routes, kernel), found, end),
             RunAsync(() => new DraftFiles(draft, end).Missing(), found, end));

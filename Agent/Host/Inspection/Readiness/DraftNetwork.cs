@@ -34,6 +34,23 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
         }
     }
 
+    /// <summary>Neighbours ask for a VIP on the link of its network. With arp_ignore or IPv6, no other interface answers.</summary>
+    public IEnumerable<DraftFinding> MisplacedVips()
+    {
+        var vips = Vips(_ => true).FindAll(vip => vip.Place.Link is { Name: not "lo" } && vip.Place.Resource.Routed != true);
+        var own = vips.Count == 0 ? [] : kernel.Addresses.List();
+        foreach (var (at, place) in vips)
+        {
+            var vip = place.Address!;
+            var near = own.Where(one => !one.Address.Equals(vip.Address) && one.Network().Contains(vip.Address)).ToList();
+            if (near.Count == 0 || near.Exists(one => one.Interface == vip.Interface))
+                continue;
+            Sentence detail = $"{vip.Interface} has no address in the network of {vip.Address}, while {near[0].Interface} has one, "
+                + $"so clients may not reach the VIP";
+            yield return new(at + "/interface", DraftFinding.InterfaceMissing, Sentence.Text(detail), DraftEffect.None);
+        }
+    }
+
     /// <summary>A VIP brings a route to its network, which takes those destinations from every wider route.</summary>
     public IEnumerable<DraftFinding> ShadowedRoutes()
     {
