@@ -41,6 +41,13 @@ public sealed class UnverifiedTlsTests
     }
 
     [Theory]
+    [InlineData(TlsCipherSuite.TLS_RSA_WITH_AES_128_GCM_SHA256)]
+    [InlineData(TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA)]
+    [InlineData(TlsCipherSuite.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256)]
+    public async Task A_check_offers_the_ciphers_of_the_host(TlsCipherSuite cipher) =>
+        Assert.Matches($"^(.{{4}})*{(int)cipher:X4}", (await OfferAsync(Check))[0]);
+
+    [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]

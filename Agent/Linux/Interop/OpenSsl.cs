@@ -22,12 +22,6 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Ssl)]
     public static partial nint SSL_CTX_new(nint method);
 
-    [LibraryImport(Ssl, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int SSL_CTX_set_cipher_list(nint context, string ciphers);
-
-    [LibraryImport(Ssl, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int SSL_CTX_config(nint context, string name);
-
     [LibraryImport(Ssl)]
     public static partial void SSL_CTX_set_cert_verify_callback(nint context, delegate* unmanaged<nint, nint, int> verify, nint argument);
 

@@ -9,9 +9,6 @@ namespace ClusterPortal.Agent.Linux.Tls;
 /// <remarks>OpenSSL queues errors for each thread, so every operation clears the queue, and reads it before it returns.</remarks>
 internal sealed class TlsSession : IDisposable
 {
-    /// <summary>What SslStream offers for TLS 1.2, so that a server gets the same offer whether or not a check verifies it.</summary>
-    private const string Ciphers = "ECDSA+AESGCM:ECDHE+AESGCM:ECDSA+AES+SHA384:ECDSA+AES+SHA256:ECDHE+AES+SHA384:ECDHE+AES+SHA256";
-
     private static readonly nint Context = CreateContext();
 
     private readonly Connection _ssl;
@@ -98,9 +95,8 @@ internal sealed class TlsSession : IDisposable
         if (!NativeLibrary.TryLoad(Ssl, out _) || OPENSSL_init_ssl(NoCleanupAtExit, 0) != 1)
             return 0;
         var context = SSL_CTX_new(TLS_client_method());
-        if (context == 0 || SSL_CTX_set_cipher_list(context, Ciphers) != 1)
+        if (context == 0)
             return 0;
-        _ = SSL_CTX_config(context, "system_default"); // the host's openssl.cnf has the last word; this fails if it says nothing
         SSL_CTX_set_cert_verify_callback(context, &AcceptChain, 0);
         return context;
     }

@@ -51,6 +51,7 @@ internal sealed class TlsSession(Attempt attempt, Stream transport) : IDisposabl
             await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
             {
                 TargetHost = host,
+                CipherSuitesPolicy = HostCiphers.Policy,
                 CertificateChainPolicy = new X509ChainPolicy
                 {
                     DisableCertificateDownloads = true, // that would not keep to the check's time
