@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Monitoring;
 
@@ -54,9 +55,8 @@ public sealed class MetricText
         _series.Clear().Append(name);
         for (var i = 0; i < labels.Length; i++)
         {
-            var value = labels[i].Value.AsSpan();
             _series.Append(i == 0 ? '{' : ',').Append(labels[i].Name).Append("=\"");
-            foreach (var c in value[..Math.Min(value.Length, LongestLabel)])
+            foreach (var c in ProblemLimits.Cut(labels[i].Value ?? "", LongestLabel))
             {
                 if (c is '\\' or '"' or '\n')
                     _series.Append('\\');

@@ -202,7 +202,7 @@ internal sealed class DocumentShape(List<SecretReference>? references)
     {
         JsonValueKind.Object => $"an object",
         JsonValueKind.Array => $"a list",
-        _ => $"{(element.GetRawText() is { Length: > 40 } text ? text[..40] + "…" : element.GetRawText())}",
+        _ => $"{ProblemLimits.Shortened(element.GetRawText(), 40)}",
     };
 
     private sealed class Layout(JsonTypeInfo model)

@@ -18,8 +18,17 @@ public static class ProblemLimits
     public static string Shortened(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return text.Length <= LongestText
-            ? text : text[..(char.IsHighSurrogate(text[LongestText - 1]) ? LongestText - 1 : LongestText)] + "…";
+        return Shortened(text, LongestText);
+    }
+
+    internal static string Shortened(string text, int longest) => text.Length <= longest ? text : Cut(text, longest) + "…";
+
+    /// <summary>The start of a text, without half a surrogate pair, which has no UTF-8 form.</summary>
+    internal static string Cut(string text, int longest)
+    {
+        if (text.Length <= longest)
+            return text;
+        return text[..(char.IsHighSurrogate(text[longest - 1]) ? longest - 1 : longest)];
     }
 
     internal static ValidationProblem Shortened(ValidationProblem problem) =>

@@ -166,7 +166,7 @@ public sealed class SecretPlaces
     };
 
     /// <summary>Documents come here before their rules are checked, when a name may still have megabytes.</summary>
-    private static string Short(string name) => name.Length <= 200 ? name : name[..200];
+    private static string Short(string name) => ProblemLimits.Cut(name, 200);
 
     /// <summary>The ways in which a field of one resource can hold a secret. Each returns the field's new value.</summary>
     internal readonly struct Fields(SecretPlaces places, Place at)

@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Topology;
+
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
 /// <summary>Gives one name to interfaces that do the same job on different nodes, and remembers each node's own name.</summary>
@@ -38,5 +40,5 @@ internal sealed class InterfaceNames
 
     /// <summary>One node may use one interface where another uses two.</summary>
     private static IEnumerable<string> Candidates(string local) => Enumerable.Range(2, int.MaxValue / 2)
-        .Select(number => FormattableString.Invariant($"{local[..Math.Min(local.Length, 8)]}-{number}")).Prepend(local);
+        .Select(number => FormattableString.Invariant($"{ProblemLimits.Cut(local, 8)}-{number}")).Prepend(local);
 }

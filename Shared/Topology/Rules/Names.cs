@@ -44,5 +44,5 @@ internal static class Names
                 $"\"{Shown(name)}\" is not a valid interface name: use 1 to 15 characters without spaces, slashes or colons.");
     }
 
-    private static string Shown(string name) => name.Length > 80 ? name[..80] + "…" : name;
+    private static string Shown(string name) => ProblemLimits.Shortened(name, 80);
 }
