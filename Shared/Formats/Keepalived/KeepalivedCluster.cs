@@ -40,7 +40,6 @@ internal static class KeepalivedCluster
             cluster.Notes.Add(note with { Differs = true });
         }
 
-        KeepalivedScripts.NoteUnseen(context, cluster);
         if (members.Nodes.Count == 1)
         {
             cluster.Notes.Add(ImportNote.Of("one-file",

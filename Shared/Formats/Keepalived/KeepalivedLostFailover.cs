@@ -49,7 +49,7 @@ internal static partial class KeepalivedLostFailover
     /// <summary>Tells whether a statement runs such a command, itself or in a script that is among the files.</summary>
     private static Func<Statement, bool> Running(ImportContext context, Func<string, bool> matches)
     {
-        var scripts = KeepalivedScripts.Imported(context)
+        var scripts = context.Each(FormatKind.Script).Concat(context.Each(FormatKind.LvsScript)).Concat(context.Each(FormatKind.Unknown))
             .Where(script => script.Statements.Any(matches)).Select(script => script.Path[^1]).ToHashSet(StringComparer.Ordinal);
         return statement => string.Join(' ', statement.Words.Skip(1).Select(word => word.Text)) is var command
             && (matches(command) || scripts.Overlaps(command.Split(' ', '/', '\'', ';')));

@@ -5,23 +5,6 @@ namespace ClusterPortal.Shared.Tests.Formats;
 /// <summary>Scripts that the cluster goes on running, and that may need the predecessor.</summary>
 public class ImportedScriptTests
 {
-    [Theory]
-    [InlineData("/opt/check.sh 80", true)]
-    [InlineData("/bin/bash -e /opt/check.sh", true)]
-    [InlineData("/usr/bin/timeout 2 sudo -u mysql /opt/check.sh", true)]
-    [InlineData("pidof nginx || /opt/check.sh >/dev/null 2>&1", true)]
-    [InlineData("/usr/bin/killall -0 nginx", false)]
-    [InlineData("curl -o /dev/null http://127.0.0.1/?a&/b", false)]
-    [InlineData("[[ -f /etc/keepalived/down ]] && exit 1 || exit 0", false)]
-    [InlineData("</dev/tcp/127.0.0.1/80", false)]
-    public void A_tracked_script_that_is_not_among_the_files_is_named(string command, bool named)
-    {
-        var report = Read(Tracking(command));
-        Assert.Equal(named, report.Notes.Any(note => note.Word == "scripts-unseen"));
-        Assert.Equal(named, report.Differences.Any(difference => difference.Message.Contains(": /opt/check.sh.")));
-        Assert.DoesNotContain(Read(Tracking(command), ("check.sh", "#!/bin/sh\ntrue")).Notes, note => note.Word == "scripts-unseen");
-    }
-
     [Fact]
     public void The_port_that_is_taken_for_the_service_is_named() =>
         Read(Tracking("/usr/bin/curl -f http://127.0.0.1:8404/stats")).Differs("by port 8404");
