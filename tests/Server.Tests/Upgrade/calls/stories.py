@@ -142,6 +142,30 @@ def pair_on_terminal(s):
         s.settle(owner)
 
 
+def pair_restores(s):
+    """A script restores its own backup, and adds the test of a page that it deploys next. Since 0.4.0."""
+    s.hosts("ab")
+    s.write("pair.json", topology("pair"))
+    s.write("described.json", {**topology("pair"), "description": "one"})
+    s.agent("a", "init -f pair.json")
+    join(s)
+    s.settle("a")
+    until(lambda: s.answers("a"))
+    before = s.agent("a", "export")
+    s.write("before.yaml", before)
+    s.write("edited.yaml", before + "description: two\n")
+    for line in "apply -f described.json", "apply -f edited.yaml --allow none", "apply -f before.yaml --allow none", "rollback 1":
+        change(s, "a", line)
+        s.settle("a")
+    s.call("export | cmp - before.yaml", ["cmp", "-", "before.yaml"], text=s.agent("b", "export"))
+    s.write("revived.yaml", s.agent("a", "export --revision 2").replace("description: one", "description: three"))
+    change(s, "a", "apply -f revived.yaml --allow none")
+    s.settle("a")
+    until(lambda: any(seen["state"] == "answered" for seen in (s.report("b") or {}).get("observations", [])))
+    s.write("tested.json", topology("pair", clientCheck={"type": "negotiate", "service": "http", "port": 80, "request": "/next"}))
+    change(s, "a", "apply -f tested.json")
+
+
 def workstation(s):
     s.write("keepalived.conf", KEEPALIVED)
     s.write("corosync.conf", COROSYNC)
@@ -271,4 +295,5 @@ def failing(s):
     s.agent("a", "standby")
 
 
-STORIES = {story.__name__: story for story in (pair, pair_moves, pair_on_terminal, workstation, stored, running, cancel, ping, failing)}
+STORIES = {story.__name__: story for story in (
+    pair, pair_moves, pair_on_terminal, pair_restores, workstation, stored, running, cancel, ping, failing)}
