@@ -40,6 +40,7 @@ public sealed partial class ClusterNode
             OpenGrants = grants,
             Peers = Peers(),
             Groups = groups,
+            Yields = Yields,
             Moves = moves,
         };
     }

@@ -25,6 +25,7 @@ public sealed partial class ClusterNode
         Membership = Membership(now),
         Peers = [.. OtherNodes().Select(other => Peer(other, now))],
         Groups = [.. _groups.Table.All.Select(group => WithRunningPeer(GroupStatus.Of(group, _self.Started, now)))],
+        Conditions = [.. _groups.Yields.Marks],
         Placement = _coordinator.Report(_connectivity.Agreed, now),
         Warnings =
         [

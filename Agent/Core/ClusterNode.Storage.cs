@@ -32,6 +32,7 @@ public sealed partial class ClusterNode
             RecordsUnknown = _records.AreUnknown,
             PeerRecords = _peerRecords.Flush(_records.Has),
             Proven = _groups.Proven.Stored,
+            Yields = Yields,
             Removed = _removed.Stored,
             Nodes = _removed.Nodes,
             Dismissal = _dismissal.Stored,

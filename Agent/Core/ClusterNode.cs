@@ -142,6 +142,9 @@ public sealed partial class ClusterNode
     /// <summary>It has left the cluster because its disk fails. Only a new incarnation can return.</summary>
     public bool Withdrawn => _withdrawal.Done;
 
+    /// <summary>The list is replaced with each change.</summary>
+    public IReadOnlyList<ServedYield> Yields => _groups.Yields.Stored;
+
     public long Revision => _cluster.Revision;
 
     private ulong RevisionHash { get; set; }
@@ -223,6 +226,7 @@ public sealed partial class ClusterNode
     {
         _groups.Revisions.Apply();
         _groups.Proven.Restore(start.Persisted?.Proven ?? []);
+        _groups.Yields.Restore(start);
         _groups.Inherited.AdoptRunning(start);
         _groups.Inherited.AdoptUnknown(start.Unstopped);
     }
@@ -334,6 +338,8 @@ public sealed partial class ClusterNode
             Persist(wanted: true);
         _groups.Advance();
         if (_groups.Proven.Update(Revision))
+            Persist(wanted: true);
+        if (_groups.Yields.Update())
             Persist(wanted: true);
         if (_removed.Update(_fencer, _groups.Table))
             Persist(wanted: true);

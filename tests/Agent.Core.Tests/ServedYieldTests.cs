@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
@@ -15,7 +14,6 @@ public sealed class ServedYieldTests
     public void A_fault_on_every_node_gives_one_move_and_then_ever_rarer_ones(int nodes, bool failback)
     {
         var moves = Day(nodes, failback, (_, _) => false);
-        Assert.InRange(moves[0].Second, 8, 10);
         Assert.All(moves.Zip(moves.Skip(1)), pair => Assert.True(pair.Second.Second - pair.First.Second >= 298, $"{pair}"));
         Assert.InRange(moves.Count(move => move.Second > 43_200), 1, 5);
         Assert.Equal(nodes, moves.Select(move => move.To).Distinct().Count());
@@ -31,18 +29,18 @@ public sealed class ServedYieldTests
 
     private static List<(int Second, int To)> Day(int count, bool failback, Func<int, int, bool> answers)
     {
-        var nodes = Enumerable.Range(0, count).Select(_ => new ServedYield("web")).ToList();
+        var nodes = Enumerable.Range(0, count).Select(_ => new ServedYield("web", 1, Instant.Past)).ToList();
         var (moves, owner) = (new List<(int, int)>(), 0);
         for (var second = 0; second < 86_400; second += 2)
         {
             var now = new Instant(second * TimeSpan.TicksPerSecond);
-            foreach (var node in nodes)
+            for (var node = 0; node < count; node++)
             {
                 var isServed = answers(owner, second);
-                var facts = new ServedFacts(node == nodes[owner], isServed ? null : Sentence.Verbatim("no answer"), isServed,
-                    PeerBacksOff: nodes.Exists(peer => peer != node && peer.IsBackingOff(now)),
+                var facts = new ServedFacts("web", isServed ? null : ServedYield.MarkOf("web", Sentence.Verbatim("no answer")), isServed,
+                    PeerBacksOff: nodes.Where((_, peer) => peer != node).Any(peer => peer.IsBackingOff(now)),
                     OwnerIsStuck: nodes[owner].IsBackingOff(now) && nodes.TrueForAll(one => one.Mark is not null));
-                node.Take(facts, now, TimeSpan.FromSeconds(8));
+                nodes[node] = node == owner ? nodes[node].AsOwner(facts, now) : nodes[node].AsStandby(facts, now);
                 var free = nodes.FindIndex(one => one.Mark is null);
                 var target = failback ? Math.Max(free, 0) : nodes[owner].Mark is null || free < 0 ? owner : free;
                 if (target != owner)

@@ -38,7 +38,7 @@ public sealed partial class AgentProcess
                 State = condition.Value.RulesOut ? ConditionState.Failing : ConditionState.Passing,
                 RulesOut = condition.Value.RulesOut,
                 Weight = condition.Value.Weight,
-            }), .. _machine.PromotionReports, .. _delivery],
+            }), .. _machine.PromotionReports, .. _delivery, .. report.Conditions],
             Cloud = CloudReports() is [_, ..] cloud ? cloud : null,
             ResourceTimes = _programs.Times.All,
             Warnings = _machine.DiskFails ? [.. report.Warnings, NodeWarning.StateUnwritable] : report.Warnings,

@@ -18,6 +18,7 @@ public sealed partial class AgentProcess
     private void Follow(ClusterTopology topology)
     {
         Topology = topology;
+        AskObserversSoon();
         if (_machine.Envelope is not { } held)
         {
             _exchange = null;

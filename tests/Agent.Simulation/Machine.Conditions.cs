@@ -13,6 +13,9 @@ public sealed partial class Machine
 
     public IReadOnlyDictionary<string, Eligibility> Conditions => _conditions;
 
+    /// <value>As behind a firewall: only the other members notice it.</value>
+    public bool DropsClients { get; set; }
+
     public void SetCondition(string group, Eligibility eligibility)
     {
         _conditions[group] = eligibility;
@@ -27,6 +30,7 @@ public sealed partial class Machine
 
     public void ClearConditions()
     {
+        DropsClients = false;
         foreach (var group in _deliveryFaults.Keys.ToList())
             SetDelivery(group, DeliveryFault.None);
         foreach (var clone in _scores.Keys.ToList())

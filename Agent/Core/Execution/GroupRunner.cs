@@ -51,7 +51,7 @@ public sealed partial class GroupRunner(
     public void CarrierBack(string name)
     {
         foreach (var (group, _) in _withoutCarrier.Where(f => f.Interface == name))
-            ports.Answer(new CleanupRequested(group));
+            ports.Answer(new CleanupRequested(group, KeepsYield: true));
         _withoutCarrier.RemoveWhere(f => f.Interface == name);
     }
 

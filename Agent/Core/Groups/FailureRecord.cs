@@ -28,6 +28,9 @@ internal sealed class FailureRecord
     /// <summary>Only fencing this node ends what the group runs.</summary>
     public bool FenceMe { get; set; }
 
+    /// <summary>Outlasts <see cref="Clear"/>, because neither a timeout nor a link's return shows that clients get answers.</summary>
+    public ServedYield? Yield { get; set; }
+
     public bool StopsEverywhere => Count == GroupEntry.StoppedByFailure;
 
     /// <summary>A start at or above the migration threshold is a retry: no other node was left.</summary>

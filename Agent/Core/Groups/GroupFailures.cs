@@ -79,6 +79,13 @@ internal sealed class GroupFailures(
         }
     }
 
+    public void Take(CleanupRequested cleanup)
+    {
+        if (!cleanup.KeepsYield)
+            groups.Find(cleanup.Group)?.Failures.Yield = null;
+        Cleanup(cleanup.Group);
+    }
+
     /// <summary>A failed start reaches the migration threshold at once, as with Pacemaker's start-failure-is-fatal.</summary>
     public void CountFailedStart(LocalGroup group, string resource, Sentence error)
     {

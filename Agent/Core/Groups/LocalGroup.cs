@@ -61,6 +61,9 @@ internal sealed class LocalGroup(string name)
     /// <summary>When the latest start or stop began.</summary>
     public Instant Since { get; private set; }
 
+    /// <summary>Since when this process has seen the group started.</summary>
+    public Instant StartedSince { get; set; } = Instant.Never;
+
     public EstablishedResources Established => (Phase as Active)?.Established ?? default;
 
     /// <summary>How many of its resources are to stay: all, unless a revision is taking some off its end.</summary>
@@ -115,8 +118,10 @@ internal sealed class LocalGroup(string name)
 
     /// <summary>A node that can run only the proven part may take the group over, but no failback goes to it.</summary>
     public Eligibility Eligibility => Idle && Conditions.State == EligibilityState.Unready && !IsUnready
-        ? new(Conditions.HidesPending ? EligibilityState.Pending : EligibilityState.Settling, Conditions.Weight)
-        : Conditions with { HidesPending = false, HasNoServer = false };
+        ? new(Conditions.HidesPending ? EligibilityState.Pending : EligibilityState.Settling, Weight)
+        : Conditions with { HidesPending = false, HasNoServer = false, Weight = Weight };
+
+    private int Weight => Failures.Yield?.Mark is null ? Conditions.Weight : -Eligibility.MostWeight;
 
     /// <summary>It was left running with other resources than are declared, which only an unmanaged group may be.</summary>
     public bool ResumesUnedited => Phase is LeftRunning && (DeferredEdit is not null || Resources.Count < Declared?.Resources.Count);

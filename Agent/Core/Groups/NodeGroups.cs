@@ -30,6 +30,7 @@ internal sealed class NodeGroups
         Orders = new OrderFollower(step, cluster, Table, Control, Migrations, new FormerVips(cluster, peers), Clones);
         Inherited = new InheritedGroups(step, cluster, Table, Control, Revisions);
         Proven = new ProvenParts(peers, Table);
+        Yields = new GroupYields(step, cluster, Table);
         Notifications = new Notifications(step, cluster, peers, Table, _eligibility, handover);
     }
 
@@ -51,6 +52,8 @@ internal sealed class NodeGroups
 
     public ProvenParts Proven { get; }
 
+    public GroupYields Yields { get; }
+
     public Clones Clones { get; }
 
     public Notifications Notifications { get; }
@@ -67,7 +70,8 @@ internal sealed class NodeGroups
             case ResourceEnded ended: _results.Take(ended); break;
             case GroupFailure failure: _failures.Take(failure); break;
             case FailuresKnown known: _failures.Take(known); break;
-            case CleanupRequested cleanup: _failures.Cleanup(cleanup.Group); break;
+            case CleanupRequested cleanup: _failures.Take(cleanup); break;
+            case ServedFacts facts: Yields.Take(facts); break;
             case RestartRequested restart: _restarts.Take(restart); break;
             case ProbeResult probe: Probes.Take(probe); break;
             case MigrationResult migration: Migrations.Take(migration); break;

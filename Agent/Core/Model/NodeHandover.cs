@@ -39,6 +39,9 @@ public sealed record NodeHandover
 
     public required IReadOnlyList<GroupHandover> Groups { get; init; }
 
+    /// <value>They may be newer than those on disk. Missing from 0.5.0 and earlier.</value>
+    public IReadOnlyList<ServedYield>? Yields { get; init; }
+
     /// <value>Operators' moves: the target of each group.</value>
     [JsonPropertyName("wishes")]
     public required IReadOnlyDictionary<string, string> Moves { get; init; }

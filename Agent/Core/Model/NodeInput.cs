@@ -80,6 +80,8 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : 
 
     public IReadOnlyList<ProvenPart> Proven { get; init; } = [];
 
+    public IReadOnlyList<ServedYield> Yields { get; init; } = [];
+
     public IReadOnlyList<RemovedNode> Removed { get; init; } = [];
 
     /// <value>Those of the topology when <see cref="Removed"/> was written.</value>
@@ -104,7 +106,15 @@ public sealed record StandbyChanged(bool Standby, string By) : NodeInput;
 public sealed record MoveRequested(string Group, string? Target) : NodeInput;
 
 /// <summary>Forget the failures of a group.</summary>
-public sealed record CleanupRequested(string Group) : NodeInput;
+/// <param name="KeepsYield">No operator has asked, so nothing says that clients would get answers again.</param>
+public sealed record CleanupRequested(string Group, bool KeepsYield = false) : NodeInput;
+
+/// <summary>What the members that this node hears observe of a group with <c>moveWhenNotServed</c>.</summary>
+/// <param name="Failure">The mark for a yield, if all observers agree that a VIP or service is not served.</param>
+/// <param name="IsServed">An observer gets answers, and no test fails or waits.</param>
+/// <param name="OwnerIsStuck">The owner has just yielded, and the coordinator has no other node for the group.</param>
+public sealed record ServedFacts(
+    string Group, ConditionReport? Failure = null, bool IsServed = false, bool PeerBacksOff = false, bool OwnerIsStuck = false) : NodeInput;
 
 /// <summary>For a prediction: the fail counts that the real node has reported.</summary>
 public sealed record FailuresKnown(IReadOnlyList<GroupReport> Groups) : NodeInput;

@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Daemon.Loop;
 using ClusterPortal.Agent.Host.Health.Conditions;
+using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources;
@@ -50,6 +51,8 @@ internal sealed class LoopLifecycle(StatePart state, LoopParts parts, VipsPart v
 
         if (handover is null)
             _watchdog?.MayFeedUntil(LeaseClock.Now + LongestLoopStart);
+        else if (handover.Yields is null)
+            handover = handover with { Yields = [.. UnservedGroups.YieldsOfOlderAgent(handover, topology, state.Host.Time.GetUtcNow())] };
         parts.Keeper.Ownership.AllowFor(state.Memory.Core?.LongestGrant ?? TimeSpan.Zero);
         vips.Follow(topology);
         state.Loop.Current = _loop = new AgentLoop(parts with { Watchdog = _watchdog }, new NodeStart

@@ -34,7 +34,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
                 },
                 Membership = () => state.Board.Latest,
             };
-        Unserved = new(peers.NewClient(), report, state.Conditions.RaiseSoon);
+        Unserved = new(peers.NewClient(), report, state.Board, state.Loop.Post, state.Log<UnservedGroups>());
         var needs = new HostNeeds(addresses => ServiceAddresses.ResolveAll(addresses, host.Kernel), () => director.Unusable)
         {
             DirectorWaitsFor = director.FailbackWaitsFor,
@@ -44,8 +44,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
         {
             Rating = resources.Rate,
             Access = resources.Obstacles,
-            Delivery = groups =>
-                vips.Delivery.Conditions(groups).Concat(director.DeadServices(groups)).Concat(Unserved.Conditions(groups)),
+            Delivery = groups => vips.Delivery.Conditions(groups).Concat(director.DeadServices(groups)),
         };
         state.Conditions.Listen(Conditions.LookNow, Conditions.LookSoon);
         Hooks = new(state.Node, state.Topology, () => Conditions.Reports, state.Events, StartedResources.FolderOf(host.Identity.AgentId));
@@ -68,15 +67,14 @@ internal sealed class HealthPart : IReportSource, IDisposable
         Unserved.Follow(topology);
     }
 
-    public NodeReport AddTo(NodeReport report) =>
-        (_verifier?.AddTo(report) ?? report with { Observations = [] }) with { Pings = _pings.Reports, Conditions = Conditions.Reports };
+    public NodeReport AddTo(NodeReport report) => (_verifier?.AddTo(report) ?? report with { Observations = [] }) with
+    {
+        Pings = _pings.Reports,
+        Conditions = [.. Conditions.Reports, .. report.Conditions],
+    };
 
     /// <summary>An operator's cleanup.</summary>
-    public void Forget(string group)
-    {
-        Unserved.Forget(group);
-        _verifier?.Dismiss(group);
-    }
+    public void Forget(string group) => _verifier?.Dismiss(group);
 
     public void Dispose()
     {

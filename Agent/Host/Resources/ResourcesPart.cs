@@ -27,6 +27,7 @@ internal sealed class ResourcesPart : IReportSource, IDisposable
             Verify = Replicas.Verify,
             ScoreChanged = state.Conditions.Raise,
         };
+        _copies.Thread.Guard = new("finish a call to a promotable copy", state.Log<PromotableCopies>());
         host.State.Secrets.Include(_copies.Started.Read());
         var around = new CopySurroundings(new(state.Node, _copies.Thread, state.Loop.Post), _copies.Thread, state.Topology,
             Path.Combine(host.State.ToolFolder, "coordinated"), Path.Combine(records, "copies"), state.Conditions.Raise);

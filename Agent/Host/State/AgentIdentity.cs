@@ -70,6 +70,8 @@ public sealed record CoreState(
     /// <value>Null: none.</value>
     public IReadOnlyList<ProvenPart>? Proven { get; init; }
 
+    public IReadOnlyList<ServedYield>? Yields { get; init; }
+
     /// <value>Removed nodes that may still run something; null: none.</value>
     public IReadOnlyList<RemovedNode>? Removed { get; init; }
 

@@ -232,6 +232,7 @@ public sealed class AgentMemory
         RecordsUnknown = core.RecordsUnknown ?? false,
         PeerRecords = core.PeerRecords ?? [],
         Proven = core.Proven ?? [],
+        Yields = core.Yields ?? [],
         Removed = core.Removed ?? [],
         Nodes = core.Nodes ?? [],
         Dismissal = core.DismissedAgent == Identity.AgentId ? core.Dismissal : null,

@@ -49,6 +49,7 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Guid age
                 RecordsUnknown = state.RecordsUnknown ? true : null,
                 PeerRecords = state.PeerRecords is [] ? null : state.PeerRecords,
                 Proven = state.Proven is [] ? null : state.Proven,
+                Yields = state.Yields is [] ? null : state.Yields,
                 Removed = state.Removed is [] ? null : state.Removed,
                 Nodes = state.Nodes,
                 Dismissal = state.Dismissal,

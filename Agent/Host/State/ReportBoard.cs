@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.State;
@@ -12,6 +13,8 @@ public sealed class ReportBoard : IDisposable
     public Action<NodeReport>? Published { get; set; }
 
     public NodeReport? Latest => Volatile.Read(ref _latest);
+
+    public IReadOnlyList<ServedYield> Yields { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
 
     public void Publish(NodeReport report)
     {

@@ -383,7 +383,7 @@ internal static class PlantedFaults
         new("With freeze a node renews its own lease only when it has ended", "ClusterNode.Lease.cs",
             "LeaseDue => RenewsItself ?", "LeaseDue => !FAULT && RenewsItself ?"),
         new("A failure for want of a carrier is not cleared when the carrier returns", "Execution/GroupRunner.cs",
-            "ports.Answer(new CleanupRequested(group));", "if (!FAULT) ports.Answer(new CleanupRequested(group));"),
+            "ports.Answer(new CleanupRequested(", "if (!FAULT) ports.Answer(new CleanupRequested("),
         new("A group stays on a node whose link has no carrier", "Execution/GroupRunner.cs",
             "if (run.Addresses.FirstOrDefault(", "if (!FAULT && run.Addresses.FirstOrDefault("),
         new("A node without eBPF requests a lease without the timer's margin", "ClusterNode.cs",

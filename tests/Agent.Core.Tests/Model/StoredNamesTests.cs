@@ -17,6 +17,10 @@ public sealed class StoredNamesTests
         Assert.Equal(["node", "timeout", "votes"], Names(Json(new WatchdogRecord("a", TimeSpan.Zero, 1))));
 
     [Fact]
+    public void A_yield_keeps_its_names() =>
+        Assert.Equal(["group", "boot", "backOffEnds", "doublings", "mark"], Names(Json(new ServedYield("web", 1, default))));
+
+    [Fact]
     public void A_replica_record_keeps_its_names()
     {
         var json = Json(new ReplicaRecord("data", 1, 1, "a", ["a"]) { Data = ReplicaData.Unknown });
@@ -38,7 +42,10 @@ public sealed class StoredNamesTests
             Moves = new Dictionary<string, string>(StringComparer.Ordinal),
         });
         Assert.Equal(
-            ["leaseEnd", "longestLeaseEnd", "highestTerm", "standby", "ping", "watchdog", "promises", "peers", "groups", "wishes"],
+            [
+                "leaseEnd", "longestLeaseEnd", "highestTerm", "standby", "ping", "watchdog", "promises", "peers", "groups", "yields",
+                "wishes",
+            ],
             Names(json));
         Assert.Equal(["node", "packet", "heardAt", "echoedSentAt", "pathsIn", "pathsOut"], Names(json["peers"]![0]!));
         Assert.Equal(["group", "state", "attempt", "obeyedTerm", "obeyedNumber", "failCount", "failedAt", "error", "eligibility"],

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Verification;
@@ -17,6 +18,13 @@ public sealed class ServedTests
         WaitFor(cluster, "192.0.2.100 served");
         WaitFor(cluster, "192.0.2.100 stopped answering lb2, witness while it ran there");
         Assert.Contains("cleanup proxy", cluster.Status(), StringComparison.Ordinal);
+
+        cluster.Order(1, "restart");
+        cluster.WaitForStarts(1, 3);
+        AssertStillYields(cluster);
+        cluster.Kill(1);
+        cluster.Start(1);
+        AssertStillYields(cluster);
 
         repair();
         cluster.Order(3, new Host.State.Control.ControlRequest("cleanup", Group: "proxy"));
@@ -66,6 +74,15 @@ public sealed class ServedTests
         cluster.Until(() => cluster.Holders().SequenceEqual([owner]) && client.AnsweredFor(0) > 1, "service does not return");
         WaitFor(cluster, $"proxy was not served on lb{target}, which is now its last resort: it had no route to the clients");
         Assert.DoesNotMatch("pinned|no-standby|condition served fails", cluster.Status());
+    }
+
+    private static void AssertStillYields(TruthCluster cluster)
+    {
+        cluster.Until(() => cluster.TryReport(1) is { Membership.ViewInstalled: true }, "lb1 does not return");
+        var mark = Assert.Single(cluster.Report(1).Conditions, condition => condition.Kind == ConditionReport.ServedKind);
+        Assert.NotNull(mark.KeyedDetail?.Key);
+        WaitFor(cluster, "proxy was not served on lb1");
+        Assert.Equal([2], cluster.Holders());
     }
 
     private static void WaitFor(TruthCluster cluster, string part) =>

@@ -105,6 +105,8 @@ internal sealed class Declarations
         {
             ProbePort = 61_000 + d.Topology.Groups.Count(other => other.ProbePort is not null),
         }));
+        known.Add("{group} moves when it is not served", (d, a) => d.Group(a[0], group => group with { MoveWhenNotServed = true }));
+        known.Add("{group} stays when it is not served", (d, a) => d.Group(a[0], group => group with { MoveWhenNotServed = null }));
         known.Add("{group} is routed", (d, a) =>
         {
             d.Topology = d.Topology with { Routing = new BgpRouting { Daemon = BgpDaemon.Bird } };

@@ -62,6 +62,7 @@ internal sealed class OperatorLog
         EventKind.GroupStarting => $"acquiring resource group {data["group"]}",
         EventKind.GroupStarted => $"{data["group"]} acquired",
         EventKind.GroupFailed => $"{data["group"]}: {data["resource"]} failed: {data["reason"]}",
+        EventKind.ConditionFailed => $"yielding {data["group"]}: {data["detail"]}",
         EventKind.GroupRestarting => $"{data["group"]}: restarting {data["resource"]} in place, failure {data["failures"]} of {data["threshold"]}",
         EventKind.MigrationStarted => $"migrating {data["group"]} to {data["target"]}",
         EventKind.MigrationDone => $"{data["group"]} has migrated to {data["target"]}",

@@ -245,7 +245,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
             Step(Tick.Instance, now);
         if (now >= _traffic.NextDeadline)
             _traffic.Work(now);
-        if (now >= _reportAt)
+        if (now >= _reportAt || !ReferenceEquals(_node.Yields, _parts.Board.Yields))
             Report(now);
         if (_nothingLeft && (!_paths.Owes || now >= _farewellUntil))
             _handedOver.Set(); // the last word is on its way
@@ -338,6 +338,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
         _reportedAt = now;
         _reportAt = now + ReportInterval;
         var report = _node.Report(now);
+        _parts.Board.Yields = _node.Yields;
         _parts.Board.Publish(report with { Addresses = _addresses.At(now, _topology) });
         _paths.Confirm(report.Peers);
         _pathMembers.Review(runsGroups: report.Groups.Any(group => !group.State.IsIdle()), now);

@@ -1,18 +1,18 @@
-using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
-/// <summary>
-/// For groups with <c>moveWhenNotServed</c>, asks the other members what they observe and tells <see cref="ServedYield"/>.
-/// It needs no portal. Safe from any thread.
-/// </summary>
+/// <summary>For groups with <c>moveWhenNotServed</c>, asks the other members what they observe and tells the core.</summary>
 /// <param name="relay">Its own, because a client takes one caller at a time.</param>
-internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report, Action changed) : IDisposable
+internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report, ReportBoard board, Action<NodeInput> tell, ILogger log)
+    : IDisposable
 {
     public const string Verb = "observations";
 
@@ -21,48 +21,32 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     private readonly Lock _lock = new();
     private readonly StandbyTest _standbys = new();
     private readonly CancellationTokenSource _end = new();
-    private Dictionary<string, ServedYield> _groups = new(StringComparer.Ordinal);
+    private readonly ErrorGuard _guard = new("find out whether the groups are served", log);
     private volatile ClusterTopology? _topology;
     private Worker? _worker;
+
+    /// <summary>Agents up to 0.5.0 hand over only the weight of a mark. With a routed or cloud VIP that may have another cause.</summary>
+    public static IEnumerable<ServedYield> YieldsOfOlderAgent(NodeHandover handover, ClusterTopology topology, DateTimeOffset now) =>
+        from declared in Watched(topology)
+        where !declared.DeliveredVips().Any() && handover.Groups.Any(one => one.Group == declared.Name && one.Eligibility.IsLastResort)
+        let mark = ServedYield.MarkOf(declared.Name, $"it yielded the group before its agent was upgraded")
+        select new ServedYield(declared.Name, Boot: 0, Instant.Past, Mark: mark with { Since = now });
 
     public void Follow(ClusterTopology topology)
     {
         lock (_lock)
         {
             _topology = topology;
-            _groups = topology.Groups.Where(group => group is { MoveWhenNotServed: true, OnEveryMember: false }).Select(g => g.Name)
-                .ToDictionary(name => name, name => _groups.GetValueOrDefault(name) ?? new(name), StringComparer.Ordinal);
-            if (_groups.Count > 0 && _worker is null)
+            if (_worker is null && Watched(topology).Any())
                 (_worker = new("observers")).PostAt(LeaseClock.Now + Interval, Poll);
         }
-    }
-
-    public IReadOnlyList<ConditionReport> Conditions(IReadOnlyList<Group> groups)
-    {
-        lock (_lock)
-        {
-            return [.. groups.Where(group => group.MoveWhenNotServed == true)
-                .Select(group => _groups.GetValueOrDefault(group.Name)?.Mark).OfType<ConditionReport>()];
-        }
-    }
-
-    /// <summary>An operator has repaired the node.</summary>
-    public void Forget(string group)
-    {
-        lock (_lock)
-        {
-            if (_groups.ContainsKey(group))
-                _groups[group] = new(group);
-        }
-
-        changed();
     }
 
     public RelayAnswer Answer()
     {
         var own = report() with { Table = new(), Checks = [], Resources = [], Preflight = [], LoopLateness = [] };
-        lock (_lock)
-            return new(new(Ok: true), own) { BacksOff = [.. _groups.Keys.Where(name => _groups[name].IsBackingOff(LeaseClock.Now))] };
+        var backingOff = board.Yields.Where(one => one.IsBackingOff(LeaseClock.Now));
+        return new(new(Ok: true), own) { BacksOff = [.. backingOff.Select(one => one.Group)] };
     }
 
     public void Dispose()
@@ -72,49 +56,41 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
         _end.Dispose();
     }
 
+    private static IEnumerable<Group> Watched(ClusterTopology topology) =>
+        topology.Groups.Where(group => group is { MoveWhenNotServed: true, OnEveryMember: false });
+
+    private bool IsMarked(string group) => board.Yields.Any(one => one.Group == group && one.Mark is not null);
+
     private void Poll()
     {
-        var (topology, own) = (_topology!, report());
-        bool isConcerned;
-        lock (_lock)
-            isConcerned = _groups.Any(one => one.Value.Mark is not null || own.Runs(one.Key));
-        var asked = own.Peers.Where(peer => isConcerned && peer.Up).Select(peer => peer.Node).ToList();
-        try
+        foreach (var facts in _guard.Run(Observe, failed: _ => []))
         {
-            // A member that does not answer may be the one that is served.
-            var answers = relay.Ask(asked, new(Guid.Empty, Verb));
-            var view = ClusterView.Of(MemberStatus.Of(topology, [own, .. answers.Values.Select(one => one.Report).OfType<NodeReport>()]));
-            Judge(view, own, answers, isComplete: answers.Count == asked.Count);
-        }
-        catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException)
-        {
-            return; // the agent ends
+            if (facts.Failure is not null || (facts.IsServed && IsMarked(facts.Group))) // anything else would only wake the loop
+                tell(facts);
         }
 
         _worker!.PostAt(LeaseClock.Now + Interval, Poll);
     }
 
-    private void Judge(ClusterView view, NodeReport own, Dictionary<string, RelayAnswer> answers, bool isComplete)
+    private List<ServedFacts> Observe()
     {
-        var grace = TimeSpan.FromMilliseconds(view.Status.Topology.Timing.DeadtimeMs + 5_000);
-        var hasChanged = false;
-        List<KeyValuePair<string, ServedYield>> groups;
-        lock (_lock)
-            groups = [.. _groups];
-        foreach (var (name, decision) in groups)
-        {
-            var facts = FactsOf(view, own, name, answers);
-            lock (_lock)
-            {
-                var before = decision.Mark;
-                decision.Take(isComplete ? facts : facts with { Failure = null }, LeaseClock.Now, grace);
-                hasChanged |= before != decision.Mark;
-            }
-        }
+        var topology = _topology!;
+        var own = report();
+        var groups = Watched(topology).Select(group => group.Name).Where(group => own.Runs(group) || IsMarked(group)).ToList();
+        if (groups.Count == 0)
+            return [];
+        var asked = own.Peers.Where(peer => peer.Up).Select(peer => peer.Node).ToList();
+        var answers = relay.Ask(asked, new(Guid.Empty, Verb));
+        var view = ClusterView.Of(MemberStatus.Of(topology, [own, .. answers.Values.Select(one => one.Report).OfType<NodeReport>()]));
+        var facts = groups.ConvertAll(group => FactsOf(view, own, group, answers));
 
-        if (hasChanged)
-            changed();
+        // A member that does not answer may be the one that is served.
+        return answers.Count == asked.Count ? facts : facts.ConvertAll(one => one with { Failure = null });
     }
+
+    private static Sentence ReasonOf(ServedStatus outage, string node) => outage.FailsFor.Contains(node, StringComparer.Ordinal)
+        ? (Sentence)$"it had no route to the clients"
+        : (Sentence)$"{outage.Service ?? outage.Address} stopped answering {string.Join(", ", outage.FailsFor)} while it ran there";
 
     /// <summary>Anyone can cause stalls with a SYN flood, and real servers cause them behind any director. So they move no group.</summary>
     private static bool OnlyStalls(ClusterView view, ServedStatus outage) => view.Problems.Any(problem =>
@@ -130,12 +106,9 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
             down = null;
         var backingOff = answers.Where(one => one.Value.BacksOff?.Contains(group, StringComparer.Ordinal) == true)
             .Select(one => one.Key).ToList();
-        return new()
+        return new(group)
         {
-            IsOwner = own.Runs(group),
-            Failure = down is null ? null
-                : down.FailsFor.Contains(own.Node, StringComparer.Ordinal) ? (Sentence)$"it had no route to the clients"
-                : (Sentence)$"{down.Service ?? down.Address} stopped answering {string.Join(", ", down.FailsFor)} while it ran there",
+            Failure = down is null ? null : ServedYield.MarkOf(group, ReasonOf(down, own.Node)) with { Since = own.At },
             IsServed = !waits && all.Exists(one => one.State == ServedState.Served) && all.TrueForAll(one => one.FailsFor.Count == 0),
             PeerBacksOff = backingOff.Count > 0,
 

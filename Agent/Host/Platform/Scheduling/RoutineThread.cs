@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Routines;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Platform.Scheduling;
 
@@ -10,6 +11,8 @@ internal sealed class RoutineThread(string name) : IRoutineClock, IDisposable
 {
     private readonly Lazy<Worker> _worker = new(() => new(name));
     private readonly CancellationTokenSource _end = new();
+
+    public ErrorGuard Guard { get; set; } = new(name, NullLogger.Instance);
 
     public Instant Now => LeaseClock.Now;
 
@@ -28,7 +31,8 @@ internal sealed class RoutineThread(string name) : IRoutineClock, IDisposable
     }
 
     /// <summary>Runs a call that may block, on a thread of its own.</summary>
-    public Routine<T> Offload<T>(Func<T> call)
+    /// <param name="failed">The result of a call that throws, from the error's message. It must claim no success.</param>
+    public Routine<T> Offload<T>(Func<T> call, Func<string, T> failed)
     {
         var routine = new Routine<T>();
         new Thread(Run) { Name = name + " call", IsBackground = true }.Start();
@@ -36,7 +40,7 @@ internal sealed class RoutineThread(string name) : IRoutineClock, IDisposable
 
         void Run()
         {
-            var result = call();
+            var result = Guard.Run(call, failed);
             After(TimeSpan.Zero, () => routine.Complete(result));
         }
     }

@@ -69,27 +69,20 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
     public void Changed() => around.Changed();
 
     public Routine<AgentResult> Run(AgentCall call, CancellationToken cancellation) =>
-        around.Thread.Offload(() => RunWithTools(call, cancellation));
+        around.Thread.Offload(() => RunWithTools(call, cancellation), why => AgentResult.Unfinished($"cannot be run: {why}"));
 
     private AgentResult RunWithTools(AgentCall call, CancellationToken cancellation)
     {
         var ending = call.Verb is "notify" or "promote" ? around.Thread.Ending : default; // they need quorum, which ends with the agent
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, ending);
-        try
-        {
-            ToolProgram.Install(around.ToolFolder);
-            Directory.CreateDirectory(around.RunFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            using var tools =
-                new ToolSession(around.RunFolder, around.Client, around.Topology(), Clone, call.IsLeaving(around.Client.Node));
-            var program = Call(new(call.Verb, call.Longest, call.Interval), call.Step, call.Role, tools.SocketPath);
-            var end = ProgramRun.Run(program, call.Longest, either.Token);
-            Refused = tools.Refused ?? (call.Verb == "start" ? null : Refused);
-            return OcfAgent.ResultOf(end);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return AgentResult.Unfinished($"cannot be run: {e.Message}");
-        }
+        ToolProgram.Install(around.ToolFolder);
+        Directory.CreateDirectory(around.RunFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        using var tools =
+            new ToolSession(around.RunFolder, around.Client, around.Topology(), Clone, call.IsLeaving(around.Client.Node));
+        var program = Call(new(call.Verb, call.Longest, call.Interval), call.Step, call.Role, tools.SocketPath);
+        var end = ProgramRun.Run(program, call.Longest, either.Token);
+        Refused = tools.Refused ?? (call.Verb == "start" ? null : Refused);
+        return OcfAgent.ResultOf(end);
     }
 
     private ProgramCall Call(ProgramTask task, CloneStep? step, CopyRole? role, string socket)

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Core.Routines;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
@@ -20,39 +21,43 @@ internal static class OffloadedDatabase
 
     private sealed class Redis(RedisServer server, RoutineThread thread) : IDatabase
     {
-        public Routine<CopyReading?> Read() => thread.Offload(server.Read);
+        public Routine<CopyReading?> Read() => thread.Offload(server.Read, _ => null);
 
-        public Routine<ServerAnswer> Ask(TimeSpan longest) => thread.Offload(() => server.Ask(longest));
+        public Routine<ServerAnswer> Ask(TimeSpan longest) => thread.Offload(() => server.Ask(longest), _ => new(ServerCondition.Silent));
 
-        public Routine<bool> Kill() => thread.Offload(server.Kill);
+        public Routine<bool> Kill() => thread.Offload(server.Kill, _ => false);
 
         public IEnumerable<AttributeValue> Endorse(string node) => [];
     }
 
     private sealed class Postgres(PostgresServer server, RoutineThread thread) : IDiskDatabase
     {
-        public Routine<CopyReading?> Read() => thread.Offload(() => server.Reader.Read());
+        public Routine<CopyReading?> Read() => thread.Offload(() => server.Reader.Read(), _ => null);
 
-        public Routine<ServerAnswer> Ask(TimeSpan longest) => thread.Offload(() => server.Health.Ask(longest));
+        public Routine<ServerAnswer> Ask(TimeSpan longest) =>
+            thread.Offload(() => server.Health.Ask(longest), _ => new(ServerCondition.Silent));
 
         public IEnumerable<AttributeValue> Endorse(string node) => server.Endorse(node);
 
-        public Routine<DataFiles> LookAtFiles() => thread.Offload(server.Files.Look);
+        public Routine<DataFiles> LookAtFiles() =>
+            thread.Offload(server.Files.Look, _ => new(server.Files.Folder, Stamp: null, FullFolder: null));
 
-        public Routine<bool> NoteDivergence(Divergence divergence) => thread.Offload(() => server.NoteDivergence(divergence));
+        public Routine<bool> NoteDivergence(Divergence divergence) => thread.Offload(() => server.NoteDivergence(divergence), _ => false);
 
-        public Routine<string> LastWords() => thread.Offload(new PostgresLog(server).LastWords);
+        public Routine<string> LastWords() => thread.Offload(new PostgresLog(server).LastWords, _ => "");
 
-        public Routine<bool> WaitsOnlyForArchiver() => thread.Offload(server.Archiver.HoldsUpShutdown);
+        public Routine<bool> WaitsOnlyForArchiver() => thread.Offload(server.Archiver.HoldsUpShutdown, _ => false);
 
-        public Routine<bool> AbandonArchiving() => thread.Offload(server.Archiver.Abandon);
+        public Routine<bool> AbandonArchiving() => thread.Offload(server.Archiver.Abandon, _ => false);
 
-        public Routine<ControlFile> ReadControlFile() => thread.Offload(server.ReadControlFile);
+        public Routine<ControlFile> ReadControlFile() =>
+            thread.Offload(server.ReadControlFile, _ => new(Reading: null, WasShutDown: false, CrashedAsPrimary: true));
 
-        public Routine<DataInspection> Inspect(TimeSpan longest) => thread.Offload(() => server.Replay.Inspect(longest));
+        public Routine<DataInspection> Inspect(TimeSpan longest) =>
+            thread.Offload(() => server.Replay.Inspect(longest), why => new(Reading: null, Sentence.Verbatim(why)));
 
-        public Routine<bool> HasEnded() => thread.Offload(() => server.Processes.AreGone);
+        public Routine<bool> HasEnded() => thread.Offload(() => server.Processes.AreGone, _ => false);
 
-        public Routine<bool> Kill() => thread.Offload(server.Processes.End);
+        public Routine<bool> Kill() => thread.Offload(server.Processes.End, _ => false);
     }
 }

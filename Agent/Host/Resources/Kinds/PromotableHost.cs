@@ -33,7 +33,8 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
         // Only a call of the OCF agent changes the score, and Run reports that.
     }
 
-    public Routine<Sentence?> VerifyReplica() => copies.Thread.Offload(() => copies.Verify(Clone.Name).Objection(Clone.Name));
+    public Routine<Sentence?> VerifyReplica() =>
+        copies.Thread.Offload(() => copies.Verify(Clone.Name).Objection(Clone.Name), Sentence.Verbatim);
 
     public Routine<AgentResult> Run(AgentCall call, CancellationToken cancellation) => copies.Thread.Offload(() =>
     {
@@ -42,7 +43,7 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
         if (copies.Score(Clone.Name) != before)
             copies.ScoreChanged?.Invoke();
         return result;
-    });
+    }, why => AgentResult.Unfinished($"cannot be run: {why}"));
 
     private AgentResult RunWithTool(AgentCall call, CancellationToken cancellation)
     {
