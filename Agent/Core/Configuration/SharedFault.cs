@@ -12,7 +12,7 @@ internal static class SharedFault
     public static bool MayPass(Group group) => group is { Disabled: false, Conditions: [_, ..] conditions }
         && conditions.All(condition => condition.Leader != true) && group.Resources.All(r => r.Has(ResourceTraits.NetworkOnly));
 
-    /// <summary>How much later than another a node may notice the recovery.</summary>
+    /// <summary>How much later than another a node may notice the fault or the recovery.</summary>
     public static TimeSpan Lag(Group group) =>
         TimeSpan.FromMilliseconds(Math.Min(LongestLagMs, group.Conditions!.Max(condition => condition.IntervalMs) + MarginMs));
 }

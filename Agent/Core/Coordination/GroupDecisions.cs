@@ -82,6 +82,8 @@ internal sealed class GroupDecisions(
             return revision;
         if (group is { MayStay: true, Running.Count: 1, Target: >= 0 } && proof.IsBeingFenced(group.Target))
             return For(WaitReason.Fencing, group.Target);
+        if (group is { Running.Count: 1, InTransition: false, LosesDependency: false, History.Awaited: { } doubtful })
+            return new Wait(WaitReason.Conditions, doubtful);
         if (dependencies.StopsFirst(group) is { } dependent)
             return new Wait(WaitReason.Dependents, dependent);
         if (WaitsWhileServing(group) is { } outside)

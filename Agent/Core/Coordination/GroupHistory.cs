@@ -16,7 +16,7 @@ internal sealed class GroupHistory
     /// <summary>It ends with the revision, in which the node has that position.</summary>
     private (Group Declared, int Node)? _lastOwner;
 
-    /// <summary>The last owner's name, while a start elsewhere waits for its next check.</summary>
+    /// <summary>The node for whose next check a move waits: the target before the stop, and the last owner before the start.</summary>
     public string? Awaited { get; private set; }
 
     /// <summary>See <see cref="GroupFacts.Best"/>.</summary>
@@ -35,17 +35,32 @@ internal sealed class GroupHistory
     /// <returns>When <see cref="Awaited"/> ends.</returns>
     public Instant FollowOwner(GroupPlan plan, PlacementInput input)
     {
-        var (group, until) = (plan.Group, Instant.Past);
+        var group = plan.Group;
+        Awaited = null;
         if (group.Owner >= 0)
-            _lastOwner = plan.Target < 0 && IsFaulted(group.Owner) && SharedFault.MayPass(group.Declared)
-                ? (group.Declared, group.Owner) : null;
-        else if (group is { LastOwner: >= 0, MoveTarget: < 0 } && plan.Target >= 0 && IsFaulted(group.LastOwner)
-            && group.At(plan.Target).ChangedAt != Instant.Past)
-            until = group.At(plan.Target).ChangedAt + SharedFault.Lag(group.Declared);
-        Awaited = until > input.Now ? input.Nodes[group.LastOwner].Name : null;
-        return Awaited is null ? Instant.Never : until;
+        {
+            var mayBeShared = IsFaulted(group.Owner) && SharedFault.MayPass(group.Declared);
+            _lastOwner = mayBeShared && plan.Target < 0 ? (group.Declared, group.Owner) : null;
+            if (mayBeShared && plan.Target >= 0 && group.At(plan.Target).Eligibility.State == EligibilityState.Settling)
+                return Await(plan.Target, noticedFirst: group.Owner);
+        }
+        else if (group is { LastOwner: >= 0, MoveTarget: < 0 } && plan.Target >= 0 && IsFaulted(group.LastOwner))
+        {
+            return Await(group.LastOwner, noticedFirst: plan.Target);
+        }
+
+        return Instant.Never;
 
         bool IsFaulted(int node) => group.At(node).Eligibility.State == EligibilityState.Faulted && !input.Nodes[node].Standby;
+
+        Instant Await(int node, int noticedFirst)
+        {
+            var until = group.At(noticedFirst).ChangedAt + SharedFault.Lag(group.Declared);
+            if (until <= input.Now)
+                return Instant.Never;
+            Awaited = input.Nodes[node].Name;
+            return until;
+        }
     }
 
     public void NoteBest(int node, Instant now)

@@ -20,7 +20,9 @@ public enum EligibilityState
     /// <summary>A condition has no result yet. A start on this node waits for it.</summary>
     Pending,
 
-    /// <summary>A link has just come back, or a director is catching up. The node may take over, but failback waits.</summary>
+    /// <summary>
+    /// A link has just come back, a director is catching up, or a check has begun to fail. The node may take over, but failback waits.
+    /// </summary>
     Settling,
 }
 

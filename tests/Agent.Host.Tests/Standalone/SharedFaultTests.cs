@@ -27,6 +27,31 @@ public sealed class SharedFaultTests : IDisposable
     }
 
     [RootFact]
+    public void It_also_does_when_the_owner_notices_first()
+    {
+        // Each failed check leaves a line. The owner's fails once the standby's has, and reaches its verdict first.
+        var fault = _pair.PathOf("fault");
+        Start(
+            new ScriptCondition { Name = "a", Nodes = ["a"], IntervalMs = 500, Fall = 2, Command = ["test", "!", "-s", fault] },
+            new ScriptCondition
+            {
+                Name = "b",
+                Nodes = ["b"],
+                IntervalMs = 2_000,
+                Fall = 2,
+                Command = ["sh", "-c", $"test ! -e {fault} || ! echo >>{fault}"],
+            });
+        using var traffic = new ClientTraffic(_pair.Network, _pair.Network.Client);
+        File.WriteAllText(fault, "");
+        _pair.Until(() => _pair.Report(2).Conditions.Any(one => one.RulesOut) && !Holds(1) && !Holds(2), "the VIP does not stop");
+
+        File.Delete(fault);
+        _pair.Until(() => Holds(1) || Holds(2), "the VIP does not return");
+        Assert.DoesNotContain("b", Started(), StringComparer.Ordinal);
+        traffic.AssertConnected();
+    }
+
+    [RootFact]
     public void After_a_split_the_start_hook_of_the_remaining_owner_runs_last()
     {
         Start();
@@ -42,15 +67,17 @@ public sealed class SharedFaultTests : IDisposable
 
     private bool Holds(int host) => _pair.Run(host, "ip -o address").Contains($" {AgentCluster.Vip}/", StringComparison.Ordinal);
 
-    private void Start()
+    private void Start() => Start([.. _pair.Network.Hosts.Select(AgentCluster.NameOf)
+        .Select(node => new FileCondition { Name = node, Path = _pair.PathOf(node), Nodes = [node] })]);
+
+    private void Start(params NodeCondition[] conditions)
     {
         File.WriteAllText(_pair.PathOf("started"), "");
         var web = new Group
         {
             Name = "web",
             Resources = [new IpResource { Name = "ip", Address = AgentCluster.Vip.ToString() }],
-            Conditions = [.. _pair.Network.Hosts.Select(AgentCluster.NameOf)
-                .Select(node => new FileCondition { Name = node, Path = _pair.PathOf(node), Nodes = [node] })],
+            Conditions = conditions,
             Notify = [new() { On = NotifyEvent.Start, Command = ["sh", "-c", $"echo $CLUSTERPORTAL_NODE >>{_pair.PathOf("started")}"] }],
         };
         _pair.StartAll(new()

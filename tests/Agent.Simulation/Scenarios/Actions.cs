@@ -71,6 +71,8 @@ internal static class Actions
         known.Add("confirm that {node} is off", (s, a) => s.TellCoordinator(new NodeFenced(a[0])));
 
         known.Add("the condition of {group} fails on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Faulted)));
+        known.Add("the condition of {group} begins to fail on {nodes...}", (s, a) =>
+            Condition(s, a[0], a[1], new(EligibilityState.Settling)));
         known.Add("the condition of {group} passes on {nodes...}", (s, a) => Condition(s, a[0], a[1], default));
         known.Add("the condition of {group} is pending on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Pending)));
         known.Add("the interface of {group} is missing on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Unready)));

@@ -10,8 +10,9 @@ internal sealed class ConditionMonitor : IDisposable
 {
     private readonly CancellationTokenSource _end = new();
     private volatile Reading? _verdict;
+    private volatile bool _isInDoubt;
 
-    /// <param name="changed">Called on the monitor's thread when <see cref="Verdict"/> is new.</param>
+    /// <param name="changed">Called on the monitor's thread when <see cref="Verdict"/> or <see cref="IsInDoubt"/> is new.</param>
     public ConditionMonitor(NodeCondition condition, Reading? assumed, IKernel kernel, Action changed)
     {
         _verdict = assumed;
@@ -21,6 +22,9 @@ internal sealed class ConditionMonitor : IDisposable
 
     /// <value>Null: there is no result yet.</value>
     public Reading? Verdict => _verdict;
+
+    /// <value>The last result contradicts the verdict, but has not been repeated often enough to change it.</value>
+    public bool IsInDoubt => _isInDoubt;
 
     /// <summary>Ends a script that is running, and does not wait for it.</summary>
     public void Dispose() => _end.Cancel();
@@ -37,9 +41,12 @@ internal sealed class ConditionMonitor : IDisposable
             var next = LeaseClock.Now + interval;
             var result = probe.Read(end);
             counter = Count(counter, condition, result.Passes);
-            if (!end.IsCancellationRequested && counter.IsUp == result.Passes && _verdict != result)
+            var isInDoubt = counter.IsUp != result.Passes;
+            var verdict = isInDoubt ? _verdict : result;
+            if (!end.IsCancellationRequested && (_verdict != verdict || _isInDoubt != isInDoubt))
             {
-                _verdict = result;
+                _verdict = verdict;
+                _isInDoubt = isInDoubt;
                 changed();
             }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
@@ -176,14 +177,24 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
         });
     }
 
+    /// <summary>A node whose check has begun to fail counts as settling, so that the coordinator can recognise a shared fault.</summary>
+    private List<ConditionReport> Doubts() =>
+    [
+        .. from tracked in _tracked
+           where tracked.Monitor.IsInDoubt && tracked.Condition.Weight == 0
+           where _groups.Any(one => one.Name == tracked.Group && !one.OnEveryMember && SharedFault.MayPass(one))
+           select ConditionEffect.Of(tracked.Group, tracked.Condition, verdict: null) with { State = ConditionState.Settling },
+    ];
+
     private void Publish()
     {
         if (_end.IsCancellationRequested)
             return;
+        var doubts = Doubts(); // before the verdicts, so that a condition that fails meanwhile is in one of them
         var declared = _tracked.Select(t => ConditionEffect.Of(t.Group, t.Condition, t.Monitor.Verdict));
         var reports = ConditionChanges.Follow(_reports, [.. declared, .. _host], time.GetUtcNow(), events);
         _reports = reports;
-        var sums = Eligibility.Of(_topology!, reports);
+        var sums = Eligibility.Of(_topology!, reports.Concat(doubts));
         if (_told is null || _told.Count != sums.Count || sums.Any(sum => _told.GetValueOrDefault(sum.Key) != sum.Value))
             tell(new ConditionsChanged(_told = sums));
     }
