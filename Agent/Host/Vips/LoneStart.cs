@@ -17,11 +17,14 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// probing the VIPs, and holds back those for which another host answers. See "Pairs" in docs/dev/protocol.md. Safe from any thread.
 /// </summary>
 /// <param name="changed">A result of <see cref="ObstacleTo"/> has changed. Must not block.</param>
-internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keeper, Action changed) : IDisposable
+internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keeper, AcceptedVips accepted, Action changed) : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan PausePerVip = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan PingWait = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>While every group is held back. A switch with dynamic ARP inspection disables a port above 15 packets a second.</summary>
+    private static readonly TimeSpan HeldPause = TimeSpan.FromMilliseconds(800);
 
     /// <summary>With a host that is no node, while the VIP answers no ping. It may be a proxy for this address alone.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -33,6 +36,8 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
     private volatile ClusterTopology? _overdueIn;
     private volatile bool _doubts = true;
     private bool _looking;
+    private ClusterTopology? _probedIn;
+    private int _turn;
 
     /// <summary>Null for a VIP whose first probe is under way. Replaced, never changed.</summary>
     private volatile Dictionary<IPAddress, Claimant?> _held = [];
@@ -64,14 +69,12 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
     }
 
     /// <summary>Pending and not failing, because the node is fit: it runs no fault hook, and starts as soon as the wait ends.</summary>
-    /// <param name="accepted">A stranger's claim to any other VIP is left to <see cref="NewVips"/>, which lets the rest start.</param>
-    public VipObstacle? ObstacleTo(Group group, AcceptedVips accepted)
+    public VipObstacle? ObstacleTo(Group group)
     {
         var held = _held;
         foreach (var vip in held.Count == 0 ? [] : group.Resources.OfType<IpResource>())
         {
-            if (IPAddress.Parse(vip.Address) is var address && held.TryGetValue(address, out var claimant)
-                && (claimant?.Node is not null || accepted.Contains(address)))
+            if (AddressOf(vip) is var address && held.TryGetValue(address, out var claimant) && Blocks(address, claimant))
                 return new(vip.Name, ConditionState.Pending, Why(address, claimant));
         }
 
@@ -79,6 +82,11 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
     }
 
     public void Dispose() => _worker?.Dispose();
+
+    private static IPAddress AddressOf(IpResource vip) => IPAddress.Parse(vip.Address);
+
+    /// <summary>A stranger's claim to a new VIP is left to <see cref="NewVips"/>, which lets the rest of the group start.</summary>
+    private bool Blocks(IPAddress vip, Claimant? claimant) => claimant?.Node is not null || accepted.Contains(vip);
 
     private Sentence Why(IPAddress vip, Claimant? claimant) =>
         claimant is null ? (Sentence)$"no heartbeat path is usable, so the node first probes {vip}"
@@ -88,11 +96,11 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
 
     private void Look()
     {
-        var probed = 0;
+        var next = Instant.Never;
         try
         {
             if (_overdueIn is { } topology)
-                probed = Probe(topology);
+                next = Probe(topology);
         }
         catch (KernelException)
         {
@@ -101,40 +109,77 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
 
         lock (_lock)
         {
-            _looking = probed > 0;
+            _looking = next != Instant.Never;
             if (_looking)
-                _worker!.PostAt(LeaseClock.Now + Pause + (PausePerVip * probed), Look);
+                _worker!.PostAt(next, Look);
             else
                 _believedUntil.Clear();
         }
     }
 
-    /// <returns>How many VIPs it has probed.</returns>
-    private int Probe(ClusterTopology topology)
+    /// <summary>One answer holds a group back. To start, a group needs silence on all its VIPs.</summary>
+    /// <returns>When to probe again.</returns>
+    private Instant Probe(ClusterTopology topology)
     {
         var vips = Unstarted(topology);
         if (!_doubts)
         {
             if (vips.Count == 0 || HasUsablePath(topology))
-                return 0;
+                return Instant.Never;
             _doubts = true;
-            Hold(vips.ToDictionary(vip => IPAddress.Parse(vip.Address), _ => (Claimant?)null));
+            _probedIn = null;
+            Hold(vips.ToDictionary(AddressOf, _ => (Claimant?)null));
         }
 
-        // A probe from a virtual MAC would draw the owner's traffic.
-        var places = (vips.Count == 0 ? [] : ServiceAddresses.ResolveAhead(vips.ConvertAll(vip => vip with { VirtualMac = null }), kernel))
-            .Where(place => place.State == LinkState.Up).Select(place => place.Address!).Where(place => !RouteClaims.IsRouted(place));
-        var links = places.GroupBy(place => place.Interface, StringComparer.Ordinal).Take(AddressProbe.MostInterfaces)
+        var places = PlacesOf(vips);
+        var groups = topology.Groups
+            .Select(group => group.Resources.OfType<IpResource>().SelectMany(vip => places[AddressOf(vip)]).ToList()).ToList();
+        var claims = ReferenceEquals(topology, _probedIn) ? Confirm(places, topology) : Ask(groups.SelectMany(g => g.Take(1)), topology);
+        var held = claims.Where(claim => Blocks(claim.Key, claim.Value)).ToDictionary();
+        var open = groups.SelectMany(group => LeftToAsk(group, held)).ToList();
+        Hold(held.UnionBy(Ask(open, topology), claim => claim.Key).ToDictionary(claim => claim.Key, claim => (Claimant?)claim.Value));
+        _probedIn = topology;
+        if (places.Count == 0)
+            return Instant.Never;
+        return LeaseClock.Now + (open.Count == 0 ? HeldPause : Pause + (PausePerVip * open.Count));
+    }
+
+    /// <summary>A group that is held back leaves only its new VIPs, whose warnings depend on who answers.</summary>
+    private List<InterfaceAddress> LeftToAsk(List<InterfaceAddress> group, Dictionary<IPAddress, Claimant> held) =>
+        group.Exists(vip => held.ContainsKey(vip.Address))
+            ? group.FindAll(vip => !held.ContainsKey(vip.Address) && !accepted.Contains(vip.Address))
+            : group;
+
+    /// <summary>The claims take turns to stand for all. If that one has ended, none is left, so every VIP is probed again.</summary>
+    private Dictionary<IPAddress, Claimant> Confirm(ILookup<IPAddress, InterfaceAddress> places, ClusterTopology topology)
+    {
+        var claims = Claims.Where(claim => places.Contains(claim.Vip) && Blocks(claim.Vip, claim.By)).ToList();
+        if (claims.Count == 0)
+            return [];
+        _turn = (_turn + 1) % claims.Count;
+        var claimant = claims[_turn].By;
+        var place = places[claims[_turn].Vip].First();
+        var answers = _claimants.Ask(place.Interface, [place.Address])[place.Address];
+        return answers.Contains(claimant.Hardware) && Serves(claimant, place, topology) ? claims.ToDictionary() : [];
+    }
+
+    /// <summary>A probe from a virtual MAC would draw the owner's traffic, so it leaves by the parent interface.</summary>
+    private ILookup<IPAddress, InterfaceAddress> PlacesOf(List<IpResource> vips) =>
+        (vips.Count == 0 ? [] : ServiceAddresses.ResolveAhead(vips.ConvertAll(vip => vip with { VirtualMac = null }), kernel))
+            .Where(place => place.State == LinkState.Up).Select(place => place.Address!).Where(place => !RouteClaims.IsRouted(place))
+            .ToLookup(place => place.Address);
+
+    private Dictionary<IPAddress, Claimant> Ask(IEnumerable<InterfaceAddress> places, ClusterTopology topology)
+    {
+        var links = places.Distinct().GroupBy(place => place.Interface, StringComparer.Ordinal).Take(AddressProbe.MostInterfaces)
             .Select(link => (Places: link, Answers: Task.Factory.StartNew(() => _claimants.Ask(link.Key, [.. link.Select(a => a.Address)]),
                 CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))).ToList();
         var claims = from link in links
                      from place in link.Places
                      where link.Answers.Result.Contains(place.Address)
                      group place by _claimants.Among([.. link.Answers.Result[place.Address]], place, topology);
-        var virtualMacs = vips.Where(vip => vip.VirtualMac is not null).Select(vip => PhysicalAddress.Parse(vip.VirtualMac!.Address));
-        Hold(claims.Where(same => virtualMacs.Contains(same.Key.Hardware) || Serves(same.Key, same.First()))
-            .SelectMany(same => same, (same, place) => (place.Address, (Claimant?)same.Key)).ToDictionary());
-        return links.Sum(link => link.Places.Count());
+        return claims.Where(same => Serves(same.Key, same.First(), topology))
+            .SelectMany(same => same, (same, place) => (place.Address, same.Key)).ToDictionary();
     }
 
     /// <summary>The VIPs that only one host may answer for, and that this node could start. A cloud answers for every address.</summary>
@@ -143,7 +188,7 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
         var served = keeper.Held.Where(keeper.Serves).Select(place => place.Address).ToHashSet();
         return [.. topology.Groups.Where(group => !group.Disabled && !group.OnEveryMember && Planner.IsCandidate(topology, group, node))
             .SelectMany(group => group.Resources.OfType<IpResource>().Where(vip => vip.Exclusive && !group.IsInCloud(vip)))
-            .ExceptBy(served, vip => IPAddress.Parse(vip.Address))];
+            .ExceptBy(served, AddressOf)];
     }
 
     /// <summary>A socket notices late that its address is gone, and one of IPv6 never does.</summary>
@@ -157,8 +202,10 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
             && (path.Kind != PathKind.Unicast || own.Overlaps(Claimants.Parse(declared[path.Name]))));
     }
 
-    private bool Serves(Claimant claimant, InterfaceAddress vip)
+    private bool Serves(Claimant claimant, InterfaceAddress vip, ClusterTopology topology)
     {
+        if (Unstarted(topology).Exists(one => one.VirtualMac is { } mac && PhysicalAddress.Parse(mac.Address).Equals(claimant.Hardware)))
+            return true;
         if (claimant.Kind is ClaimantKind.Node or ClaimantKind.Bystander)
             return claimant.Kind == ClaimantKind.Node;
         // A director that is also a real server would answer its own ping.

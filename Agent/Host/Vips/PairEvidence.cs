@@ -14,11 +14,11 @@ internal sealed class PairEvidence : IDisposable
     private readonly AgentMemory _memory;
     private readonly ReportBoard _board;
 
-    public PairEvidence(StatePart state, AddressKeeper keeper)
+    public PairEvidence(StatePart state, AddressKeeper keeper, AcceptedVips accepted)
     {
         var (node, kernel, memory, board) = (state.Node, state.Host.Kernel, state.Memory, state.Board);
         (_memory, _board) = (memory, board);
-        LoneStart = new(node, kernel, keeper, state.Conditions.RaiseSoon)
+        LoneStart = new(node, kernel, keeper, accepted, state.Conditions.RaiseSoon)
         {
             Ping = state.Host.Ping,
             PathWarnings = () => state.Loop.Current?.PathWarnings ?? [],

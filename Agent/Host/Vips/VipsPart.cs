@@ -14,9 +14,10 @@ internal sealed class VipsPart : IReportSource, IDisposable
         Keeper = new(kernel, state.Lease, state.Events, state.Log<AddressKeeper>());
         Inheritance = new(new KernelFilter(kernel.Gate, state.Log<KernelFilter>()), kernel, Keeper);
         Filter = new(Inheritance, state.Lease, state.Events);
-        Pair = new(state, Keeper);
+        var accepted = new AcceptedVips(host.State, state.Memory, state.Disk);
+        Pair = new(state, Keeper, accepted);
         Delivery = new(state, Keeper);
-        New = new(state.Node, kernel, Keeper, new(host.State, state.Memory, state.Disk), state.Conditions.RaiseSoon)
+        New = new(state.Node, kernel, Keeper, accepted, state.Conditions.RaiseSoon)
         {
             Probes = host.ProbesVips,
         };

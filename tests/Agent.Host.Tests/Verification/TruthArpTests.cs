@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Host.Tests.Standalone;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 
@@ -18,6 +19,35 @@ public sealed class TruthArpTests(ITestOutputHelper output)
 
     [RootFact]
     public void A_calm_node_sends_at_most_five_ARP_packets_a_second_with_1000_VIPs() => Count(1_000);
+
+    [RootFact]
+    public void A_standby_that_hears_no_peer_keeps_both_ports_within_the_limit()
+    {
+        using var pair = new ServingPair(ipv6: false);
+        var vips = Enumerable.Range(50, 8).Select(host => $"--vip {pair.Address(host)}/{pair.Length}");
+        pair.Command(1, $"init --node a {string.Join(' ', vips)} --peer b={pair.Address(2)}");
+        pair.Start(1);
+        pair.WaitForStatus(1, "b DOWN");
+        pair.Join(2);
+        pair.WaitForServer(1);
+        pair.Until(() => pair.Report(1).UptimeMs > 20_000, "a has ended");
+        pair.Until(() => pair.Report(1).UptimeMs > 45_000, "a has ended"); // its first announcements are over
+        pair.Kill(2);
+        pair.Block(2);
+        pair.Start(2);
+
+        var sent = PerSecond(pair.Network, after: 0, seconds: 25);
+        output.WriteLine($"owner: {string.Join(' ', sent[0])}\nstandby: {string.Join(' ', sent[1])}");
+        Assert.InRange(sent.Max(counts => counts.Max()), 1, 15);
+
+        // The VIP that stood for the group falls silent, and the others still hold the group back.
+        pair.Run(1, "nft 'add table arp mute; add chain arp mute in { type filter hook input priority 0; }; "
+            + $"add rule arp mute in arp daddr ip {pair.Service} drop'");
+        pair.WaitForStatus(2, $"still answers for {pair.Address(51)}");
+        Assert.False(pair.Holds(2));
+        pair.Network.Isolate(1);
+        pair.WaitForServer(2);
+    }
 
     /// <summary>The switch's kernel counts the packets of each port by the second in which they come, however busy the test is.</summary>
     private static List<int>[] PerSecond(TestNetwork network, int after, int seconds)
