@@ -114,7 +114,8 @@ public sealed record CleanupRequested(string Group, bool KeepsYield = false) : N
 /// <param name="IsServed">An observer gets answers, and no test fails or waits.</param>
 /// <param name="OwnerIsStuck">The owner has just yielded, and the coordinator has no other node for the group.</param>
 public sealed record ServedFacts(
-    string Group, ConditionReport? Failure = null, bool IsServed = false, bool PeerBacksOff = false, bool OwnerIsStuck = false) : NodeInput;
+    string Group, ConditionReport? Failure = null, bool IsServed = false, bool PeerBacksOff = false, bool OwnerIsStuck = false)
+    : NodeInput;
 
 /// <summary>For a prediction: the fail counts that the real node has reported.</summary>
 public sealed record FailuresKnown(IReadOnlyList<GroupReport> Groups) : NodeInput;

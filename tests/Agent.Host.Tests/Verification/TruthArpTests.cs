@@ -30,11 +30,14 @@ public sealed class TruthArpTests(ITestOutputHelper output)
         pair.WaitForStatus(1, "b DOWN");
         pair.Join(2);
         pair.WaitForServer(1);
-        pair.Until(() => pair.Report(1).UptimeMs > 20_000, "a has ended");
-        pair.Until(() => pair.Report(1).UptimeMs > 45_000, "a has ended"); // its first announcements are over
+        pair.Until(() => pair.Report(2).Conditions.Count == 0, "b is not ready");
         pair.Kill(2);
         pair.Block(2);
+        pair.WaitForStatus(1, "b DOWN");
+        var calmAt = pair.Report(1).UptimeMs + 40_000; // after any change of members, the owner announces its VIPs as after a start
+        pair.Until(() => pair.Report(1).UptimeMs > calmAt, "a has ended");
         pair.Start(2);
+        pair.Until(() => pair.TryReport(2) is not null, "b does not start");
 
         var sent = PerSecond(pair.Network, after: 0, seconds: 25);
         output.WriteLine($"owner: {string.Join(' ', sent[0])}\nstandby: {string.Join(' ', sent[1])}");
