@@ -16,6 +16,15 @@ public sealed partial class Machine
     /// <value>As behind a firewall: only the other members notice it.</value>
     public bool DropsClients { get; set; }
 
+    /// <value>A yield rightly outlasts its cause.</value>
+    public bool HasDroppedClients { get; private set; }
+
+    public void DropClients()
+    {
+        DropsClients = true;
+        HasDroppedClients = true;
+    }
+
     public void SetCondition(string group, Eligibility eligibility)
     {
         _conditions[group] = eligibility;

@@ -94,6 +94,8 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
             ProblemCode.GroupIncomplete => !Runs(cluster[problem.Nodes[0]], Declared(problem.Subject), byAgent: true)
                 && Has(cluster[problem.Nodes[0]], Declared(problem.Subject).Resources[0]),
             ProblemCode.GroupFailed => problem.Nodes.All(n => HasFailed(cluster[n])),
+            ProblemCode.ConditionFailed when problem.Data["condition"] == ConditionReport.ServedKind =>
+                problem.Nodes.All(n => cluster[n].HasDroppedClients),
             ProblemCode.ConditionFailed => problem.Nodes.All(n => HasFailingCondition(cluster[n], problem.Data["group"])),
             ProblemCode.DeliveryFailed => problem.Nodes.All(n => cluster[n].DeliveryFaults.ContainsKey(problem.Subject)),
             ProblemCode.ProbePortClosed => problem.Nodes.All(n => cluster[n].DeliveryFaults.GetValueOrDefault(problem.Subject) != default),

@@ -161,7 +161,7 @@ internal static class Actions
             .ForEach(i => s.Cluster.Attributes.Ask(s.Cluster[a[0]], AttributeScope.Permanent, $"more{i}")));
         known.Add("an operator looks after DRBD", (s, _) => s.Cluster.Drbd!.IsLookedAfter = true);
         known.Add("accept the copy on {node}", (s, a) => s.Cluster.Drbd!.Accept(s.Cluster[a[0]]));
-        known.Add("clients get no answer from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropsClients = true));
+        known.Add("clients get no answer from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropClients()));
         known.Add("clients get answers from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropsClients = false));
         known.Add("the firewall is reloaded on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReloadFirewall()));
         known.Add("the addresses are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveAddresses()));
