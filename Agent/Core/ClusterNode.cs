@@ -315,6 +315,16 @@ public sealed partial class ClusterNode
     }
 
     /// <summary>Advances every part once. Each reads the results of those before it.</summary>
+    private void PersistGroupRecords()
+    {
+        if (_groups.Proven.Update(Revision))
+            Persist(wanted: true);
+        if (_groups.Yields.Update())
+            Persist(wanted: true);
+        if (_removed.Update(_fencer, _groups.Table))
+            Persist(wanted: true);
+    }
+
     /// <param name="mayDeclareDead">
     /// Only on a tick, when the waiting packets have been read. Otherwise this node's own pause would look like a peer's.
     /// </param>
@@ -337,12 +347,7 @@ public sealed partial class ClusterNode
         if (_replicas.Advance())
             Persist(wanted: true);
         _groups.Advance();
-        if (_groups.Proven.Update(Revision))
-            Persist(wanted: true);
-        if (_groups.Yields.Update())
-            Persist(wanted: true);
-        if (_removed.Update(_fencer, _groups.Table))
-            Persist(wanted: true);
+        PersistGroupRecords();
         _groups.Clones.Advance(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
         _groups.Retries.Advance(StartsUntil);
         _coordinator.Advance();

@@ -94,9 +94,15 @@ class Administrator:
         """Whether the status calls the situation critical, and says what to do. Without a quorum, any node may say so."""
         status = self.status() or "".join(self.run(node, "clusterportal-agent status").stdout for node in NODES)
         found = re.findall(r"^problem +(critical.*)\nremedy +(.*)", status, re.M)
+        if not found and self.only_lacks_connections(status):
+            found = re.findall(r"^problem +(warning: Resource db-primary .*too many clients.*)\nremedy +(.*)", status, re.M)
         for problem, remedy in found:
             print(f"    {problem} {remedy}")
         return bool(found)
+
+    def only_lacks_connections(self, status: str) -> bool:
+        """The primary turns the client away, but can commit for the sessions that it has. The manual promises a warning for that."""
+        return ", replicating\n" in status and "too many clients" in self.run("client", f"timeout 5 {self.database.session}").stdout
 
     def give_up_stray_copy(self, status: str) -> None:
         """The only use of accept-copy: the cluster cannot know that nobody wrote to a copy promoted by hand. It must cost no row."""

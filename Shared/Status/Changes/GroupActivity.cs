@@ -22,6 +22,8 @@ internal sealed class GroupActivity(HarmScope scope, ClusterView view)
         return view.Reports.Any(node => node.Groups.Any(state => related.Contains(state.Group) && IsUnderWay(node, state)));
     }
 
+    public FindingKind KindOfFault(string group) => IsBusy(group) ? FindingKind.Pending : FindingKind.Suspect;
+
     public bool HasFailed(GroupView group) => group.Reports.Any(on => HasFailed(view.ReportOf(on.Node)!, on.Report));
 
     private static bool Waits(PlacementReport? plan) => plan is

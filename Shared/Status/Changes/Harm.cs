@@ -71,7 +71,7 @@ internal sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView vie
         select new HarmFinding(
             states.Contains(GroupState.Starting) ? FindingKind.Pending
             : _altered.Contains(name) && _updated.Count > 0 ? FindingKind.Stalled
-            : _activity.IsBusy(name) ? FindingKind.Pending : FindingKind.Suspect,
+            : _activity.KindOfFault(name),
             NotRunning(name));
 
     /// <summary>
@@ -82,11 +82,8 @@ internal sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView vie
         && (node.Report is null or { Groups: [], Membership.Partition: [] }
             || (!view.IsReporting(node.Name) && node.Report.Groups.Any(g => g.Group == group && !g.State.IsIdle()))));
 
-    private HarmFinding OfLostGroup(GroupView group)
-    {
-        var kind = _activity.IsBusy(group.Name) ? FindingKind.Pending : FindingKind.Suspect;
-        return new(kind, NotRunning(group.Name), Loss.Service) { FollowsFailure = _activity.HasFailed(group) };
-    }
+    private HarmFinding OfLostGroup(GroupView group) =>
+        new(_activity.KindOfFault(group.Name), NotRunning(group.Name), Loss.Service) { FollowsFailure = _activity.HasFailed(group) };
 
     /// <summary>The problem is new, and concerns the cluster or something that the revision wants served.</summary>
     private bool Counts(ClusterProblem problem) => problem.SubjectKind switch

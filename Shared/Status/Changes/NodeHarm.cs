@@ -44,7 +44,7 @@ internal sealed class NodeHarm(HarmBaseline before, HarmScope scope, ClusterView
             || view.Status.Topology.Nodes.Any(node => node.Name == report.Node && (node.Standby || node.Maintenance))) // it starts no copy
         select condition.State == ConditionState.Pending
             ? new HarmFinding(FindingKind.Pending, $"{condition.Name} has no result on {report.Node} yet")
-            : new HarmFinding(!isScore ? FindingKind.Certain : _activity.IsBusy(condition.Group) ? FindingKind.Pending : FindingKind.Suspect,
+            : new HarmFinding(isScore ? _activity.KindOfFault(condition.Group) : FindingKind.Certain,
                 $"{report.Node} can no longer run {condition.Group}, because {condition.Name} fails "
                 + $"({Sentence.Reported(condition.Detail)})");
 
