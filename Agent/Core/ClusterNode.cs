@@ -314,7 +314,6 @@ public sealed partial class ClusterNode
         _step.Changed = true;
     }
 
-    /// <summary>Advances every part once. Each reads the results of those before it.</summary>
     private void PersistGroupRecords()
     {
         if (_groups.Proven.Update(Revision))
@@ -325,6 +324,7 @@ public sealed partial class ClusterNode
             Persist(wanted: true);
     }
 
+    /// <summary>Advances every part once. Each reads the results of those before it.</summary>
     /// <param name="mayDeclareDead">
     /// Only on a tick, when the waiting packets have been read. Otherwise this node's own pause would look like a peer's.
     /// </param>

@@ -39,7 +39,7 @@ public static class WaitReasons
     /// <summary>A node whose revision defines the group differently, or does not name this node yet.</summary>
     public const string Revision = "revision";
 
-    /// <summary>The first result of a condition, or something that an appended resource needs on the owner.</summary>
+    /// <summary>The first or next result of a condition, or something that an appended resource needs on the owner.</summary>
     public const string Conditions = "conditions";
 
     /// <summary>
