@@ -97,9 +97,10 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
 
     public async Task<CommandResult> SendAsync(AgentCommand command)
     {
-        if (ActionPlanner.CoordinatorOf(Look()) is not { } coordinator)
+        var node = command.Verb == OperationKind.Cleanup ? command.Target : ActionPlanner.CoordinatorOf(Look());
+        if (node is null)
             return new CommandResult(Ok: false);
-        var answer = await portal.Agents.AskAsync(run.ClusterId, coordinator, command, LongestAnswer, CancellationToken.None);
+        var answer = await portal.Agents.AskAsync(run.ClusterId, node, command, LongestAnswer, CancellationToken.None);
         return new CommandResult(answer.Ok);
     }
 

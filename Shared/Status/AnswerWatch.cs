@@ -59,14 +59,20 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
     private MissingAnswer? JudgeByPing(ClusterView view, ExpectedAnswer one, ServedStatus now, List<Sighting> tests, TimeSpan runsFor) =>
         one.Evidence == ServedEvidence.Ping ? Judge(view, one with { HasNewCheck = false }, now, tests, runsFor) : null;
 
-    private MissingAnswer? AwaitFirstResult(string what, List<Sighting> tests, TimeSpan runsFor)
+    private MissingAnswer? AwaitFirstResult(ClusterView view, ServedStatus now, List<Sighting> tests, TimeSpan runsFor)
     {
-        var checks = tests.FindAll(seen => seen.Result.Test == ClientTest.Check);
+        var what = now.Service ?? now.Address!;
+        var checks = tests.FindAll(seen => seen.Result is { Test: ClientTest.Check, State: not ObservationState.Unable });
+        var hasPassed = now.Evidence is ServedEvidence.Port or ServedEvidence.Check && view.Status.At - now.At <= runsFor;
+        if (hasPassed || (checks.Count == 0 && runsFor >= FirstRound))
+            return null;
         if (checks.Find(seen => seen.Result.State == ObservationState.Failed) is { } failed)
             Unproven.Add($"the new check of {what} does not pass yet on {failed.Node}: {Sentence.Reported(failed.Result.Detail)}");
-        var longest = checks.Count == 0 ? FirstRound : LongestRetry;
-        var isOpen = checks.TrueForAll(seen => seen.Result.State == ObservationState.Pending);
-        return isOpen && runsFor < longest ? Awaited(what) : null;
+        else if (runsFor < LongestRetry)
+            return Awaited(what);
+        else if (checks.Exists(seen => seen.Result.State == ObservationState.Pending))
+            Unproven.Add($"the new check of {what} does not pass yet");
+        return null;
     }
 
     private MissingAnswer? Judge(ClusterView view, ExpectedAnswer one, ServedStatus now, List<Sighting> tests, TimeSpan runsFor)
@@ -76,7 +82,7 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
         // A new check must pass only where it replaces the one that would have judged this change.
         var replacesJudge = isTouched && one.Evidence > ServedEvidence.Ping;
         if (one.HasNewCheck && !replacesJudge)
-            return JudgeByPing(view, one, now, tests, runsFor) ?? AwaitFirstResult(what, tests, runsFor);
+            return JudgeByPing(view, one, now, tests, runsFor) ?? AwaitFirstResult(view, now, tests, runsFor);
         var awaited = runsFor < LongestWait ? Awaited(what) : null;
         if (now.Evidence == ServedEvidence.Traffic && one.IsAltered && runsFor < LongestRetry)
             return awaited; // those connections may be older than the change

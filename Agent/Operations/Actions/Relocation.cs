@@ -120,7 +120,7 @@ internal sealed class Relocation
             && g.Reports.Any(r => r.Report is { State: GroupState.Starting, FailCount: 0 }))
         .Select(clone => (Sentence)$"{clone.Name} does not serve again yet").FirstOrDefault();
 
-    private static bool HasYielded(ClusterView view, string group, string node) =>
+    public static bool HasYielded(ClusterView view, string group, string node) =>
         view.ReportOf(node)?.Conditions.Any(one => one.Group == group && one.Kind == ConditionReport.ServedKind) == true;
 
     private static CandidateReport? CandidateOf(GroupView group, string? node) =>

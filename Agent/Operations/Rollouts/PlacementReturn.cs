@@ -18,6 +18,7 @@ internal sealed class PlacementReturn(IReadOnlyDictionary<string, string> owners
 
     private readonly Dictionary<string, string> _open = new(owners, StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _pinnedUntil = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _cleaned = new(StringComparer.Ordinal);
 
     /// <value>No harm is known and no move was announced, so only a group that fails its tests moves.</value>
     public bool IsCancellation { get; init; }
@@ -59,6 +60,10 @@ internal sealed class PlacementReturn(IReadOnlyDictionary<string, string> owners
             return null;
         }
 
+        // The node served before the change, so the change has caused its yield. Left alone, that would also block the next one.
+        var hasRollback = view.ReportOf(home)!.RevisionNumber == revision;
+        if (isCurrent && hasRollback && Relocation.HasYielded(view, name, home))
+            return _cleaned.Add(name) ? new(Guid.Empty, OperationKind.Cleanup, name, home) : null;
         return isCurrent && MayRun(group!, home) ? Pin(view, name, home, age) : null;
     }
 

@@ -135,7 +135,8 @@ internal sealed class Rollout(IRolloutPolicy policy, IRolloutHost host, RolloutP
         if (view.Reports.Count == 0 && !placement.IsOver)
             return false;
         var commands = placement.Next(view, _inPhase);
-        var newPins = commands.Select(command => command.Group!).Except(Progress.Pinned, StringComparer.Ordinal).ToList();
+        var newPins = commands.Where(command => command.Verb == OperationKind.Move).Select(command => command.Group!)
+            .Except(Progress.Pinned, StringComparer.Ordinal).ToList();
         if (newPins.Count > 0)
         {
             Progress = Progress with { Pinned = [.. Progress.Pinned, .. newPins] };

@@ -56,6 +56,11 @@ public sealed class ServedRolloutTests
         Assert.Null(watch.Next(after, TimeSpan.Zero));
         Assert.Equal(ServiceResult.Confirmed, watch.Next(after, TimeSpan.FromSeconds(1)));
         Assert.Equal([$"the new check of {Vip.Address} does not pass yet on web1: refused"], watch.Warnings);
+
+        var undecided = ClusterView.Of(Picture(after.Status.Topology.Groups[0], echo, Test(ClientTest.Check, Pending)));
+        Assert.Null(watch.Next(undecided, TimeSpan.FromSeconds(2)));
+        Assert.Equal(ServiceResult.Confirmed, watch.Next(undecided, AnswerWatch.LongestRetry));
+        Assert.Equal([$"the new check of {Vip.Address} does not pass yet"], watch.Warnings);
     }
 
     [Fact]
@@ -81,6 +86,13 @@ public sealed class ServedRolloutTests
         Assert.Empty(new PlacementReturn(owners, revision: 2).Next(On("lb2"), TimeSpan.Zero));
         Assert.Empty(new PlacementReturn(owners, revision: 1).Next(On("lb2", pin: "lb2"), TimeSpan.Zero));
         Assert.Empty(new PlacementReturn(owners, revision: 1) { IsCancellation = true }.Next(On("lb2"), TimeSpan.Zero));
+
+        ConditionReport mark = new() { Group = "vip", Name = ConditionReport.ServedKind, Kind = ConditionReport.ServedKind };
+        var yielded = ClusterView.Of(On("lb2").Status.With("lb1", report => report with { Conditions = [mark] }));
+        back = new PlacementReturn(owners, revision: 1);
+        Assert.Equal([new(Guid.Empty, OperationKind.Cleanup, "vip", "lb1")], back.Next(yielded, TimeSpan.Zero));
+        Assert.Empty(back.Next(yielded, TimeSpan.Zero));
+        Assert.Equal(OperationKind.Move, Assert.Single(back.Next(On("lb2"), TimeSpan.Zero)).Verb);
 
         static ClusterView On(string node, string? pin = null) => ClusterView.Of(Pictures.Healthy(Of(Pinged), node).With(node, r => r with
         {

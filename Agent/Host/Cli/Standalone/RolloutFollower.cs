@@ -98,7 +98,7 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         {
             throw new CliException(ExitCode.Failed, RolloutWords.Loss(revision, _progress))
             {
-                Details = [.. reasons, "To keep such a change, apply it with --no-wait."],
+                Details = ["What happened:", .. reasons, "To keep such a change, apply it with --no-wait."],
             };
         }
 

@@ -105,7 +105,7 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
         }
 
         if (RolloutWords.HasLostService(run.Progress))
-            LogLoss(log, start.Revision, RolloutWords.Loss(start.Revision, run.Progress), string.Join(' ', run.Progress.Reasons));
+            LogLoss(log, start.Revision, RolloutWords.Loss(start.Revision, run.Progress), string.Join(" / ", run.Progress.Reasons));
     }
 
     private void Store(RolloutStart start, RolloutProgress progress)
