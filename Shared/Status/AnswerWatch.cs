@@ -56,8 +56,11 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
 
     private static MissingAnswer Awaited(string what) => new(IsLost: false, $"{what} has not answered since the change") { Subject = what };
 
-    private MissingAnswer? JudgeByPing(ClusterView view, ExpectedAnswer one, ServedStatus now, List<Sighting> tests, TimeSpan runsFor) =>
-        one.Evidence == ServedEvidence.Ping ? Judge(view, one with { HasNewCheck = false }, now, tests, runsFor) : null;
+    private MissingAnswer? JudgeByPing(ClusterView view, ExpectedAnswer one, ServedStatus now, List<Sighting> tests, TimeSpan runsFor)
+    {
+        var earlier = tests.FindAll(seen => seen.Result.Test != ClientTest.Check);
+        return one.Evidence == ServedEvidence.Ping ? Judge(view, one with { HasNewCheck = false }, now, earlier, runsFor) : null;
+    }
 
     private MissingAnswer? AwaitFirstResult(ClusterView view, ServedStatus now, List<Sighting> tests, TimeSpan runsFor)
     {

@@ -39,8 +39,13 @@ internal sealed class InServicePlanner(ClusterView before, string node)
 
     /// <summary>Without this standby, taking the next node out could stop all commits.</summary>
     private Sentence? WaitsForCopies(ClusterView view) => ReturningCopies(view)
-        .Where(copy => copy.State is "stopped" or "starting" or "behind")
+        .Where(copy => copy.State is "stopped" or "starting" or "behind" || IsStillStarting(view, copy))
         .Select(copy => (Sentence)$"{copy.Resource} on {node} is not replicating yet").FirstOrDefault();
+
+    /// <summary>A copy already replicates during its first monitor, which can still fail its start.</summary>
+    private bool IsStillStarting(ClusterView view, CopyView copy) => view.Groups
+        .Where(group => group.Declared.Resources.Any(resource => resource.Name == copy.Resource))
+        .SelectMany(group => group.Reports).Any(on => on.Node == node && on.Report.State == GroupState.Starting);
 
     private Sentence? HeldCopy(ClusterView view) => ReturningCopies(view).Where(copy => copy.State == "needs-rebuild")
         .Select(copy => (Sentence)$"{node} is back, but its copy of {copy.Resource} needs a rebuild. See status.").FirstOrDefault();
