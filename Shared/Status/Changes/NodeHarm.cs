@@ -54,8 +54,8 @@ internal sealed class NodeHarm(HarmBaseline before, HarmScope scope, ClusterView
             && !_known.Contains(HarmBaseline.Fault("dead", report.Node, service.Service))
         let isAltered = scope.Altered.Services.Contains(service.Service, StringComparer.Ordinal)
         where service.IsDead ? !IsNewAndUndecided(service.Service) : isAltered
-        select new HarmFinding(!service.IsDead ? FindingKind.Pending : isAltered ? FindingKind.Certain : FindingKind.Suspect,
-            NoServer(report, service.Service));
+        let kindIfDead = isAltered ? FindingKind.Certain : FindingKind.Suspect
+        select new HarmFinding(service.IsDead ? kindIfDead : FindingKind.Pending, NoServer(report, service.Service));
 
     private static Sentence NoServer(NodeReport report, string service) =>
         report.Checks.FirstOrDefault(c => c.Service == service && c is { State: CheckState.Down, Detail.Length: > 0 }) is { } failed

@@ -35,8 +35,12 @@ internal sealed class IpvsadmValues(List<IpvsadmFault> faults, bool exact, Func<
     }
 
     /// <summary>The kernel's names have 15 characters, and ipvsadm cuts longer ones.</summary>
-    public string? Name(IpvsadmOption? option) =>
-        !exact ? option?.Value : option?.Value is { Length: > 0 } text ? ProblemLimits.Cut(text, 15) : null;
+    public string? Name(IpvsadmOption? option)
+    {
+        if (!exact)
+            return option?.Value;
+        return option?.Value is { Length: > 0 } text ? ProblemLimits.Cut(text, 15) : null;
+    }
 
     public (IPAddress Address, ushort? Port)? Endpoint(IpvsadmOption option)
     {
