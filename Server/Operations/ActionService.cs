@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
@@ -14,13 +15,6 @@ public sealed class ActionService(
     LiveClusters live, AgentCommands agents, OperationRunner runner, TopologyService topologies, KeyRotation keys,
     CutOverService cutOver, NodeSilences silences, PortalEvents events, TimeProvider time)
 {
-    private const int MostTries = 5;
-
-    /// <summary>The step in which the agents have answered, and the cluster has not shown it yet.</summary>
-    private const string InCluster = "cluster";
-
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
-
     private static readonly TimeSpan LongestSave = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestDelivery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AgentsReturnWithin = TimeSpan.FromMinutes(1);
@@ -53,16 +47,17 @@ public sealed class ActionService(
         var passedOn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var started = await runner.StartAsync(start, async run =>
         {
+            var host = HostOf(run, there, actor);
             try
             {
-                await BeginAsync(run, there, actor, plan);
+                await host.BeginAsync(plan, isUndo: false);
             }
             finally
             {
                 passedOn.SetResult();
             }
 
-            await silences.AroundAsync(run, there, () => FollowAsync(run, there, actor, plan));
+            await silences.AroundAsync(run, there, () => host.FollowAsync(plan));
         }, cancellationToken);
         var patience = plan.Change is null ? LongestDelivery : LongestSave;
         if (started.Ok && OperationRequest.HasPlan(request.Kind))
@@ -83,7 +78,7 @@ public sealed class ActionService(
             throw OperationAdopter.Abandoned();
         foreach (var step in Unanswered(run.Now))
             run.Step(step.Name, OperationState.Done);
-        await silences.AroundAsync(run, cluster, () => FollowAsync(run, cluster, new Actor(run.Now.By, Roles.Operator), plan));
+        await silences.AroundAsync(run, cluster, () => HostOf(run, cluster, new Actor(run.Now.By, Roles.Operator)).FollowAsync(plan));
     }
 
     private async Task<ActionPlan> PlanAgainAsync(OperationRun run, LiveCluster cluster)
@@ -95,7 +90,7 @@ public sealed class ActionService(
         {
             if (origin.TryPlanAgain(cluster.Snapshots.Now, run.Now) is { } plan)
                 return plan;
-            await run.PauseAsync(LookEvery);
+            await run.PauseAsync(Rollout.LookEvery);
         }
 
         throw OperationAdopter.Abandoned();
@@ -111,101 +106,7 @@ public sealed class ActionService(
     }
 
     private static IEnumerable<OperationStep> Unanswered(ClusterOperation operation) =>
-        operation.Steps.Where(step => step.Name != InCluster && step.State != OperationState.Done);
+        operation.Steps.Where(step => step.Name != PortalAction.InCluster && step.State != OperationState.Done);
 
-    private async Task BeginAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)
-    {
-        if (plan.Change is not null)
-            await ChangeAsync(run, cluster, actor, plan);
-        await AskAsync(run, plan);
-    }
-
-    private async Task FollowAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)
-    {
-        var (now, failure) = await WaitAsync(run, cluster, plan);
-        if (failure is not null)
-        {
-            run.Step(InCluster, OperationState.Failed, failure);
-            if (plan.Afterwards(now, true) is { Command: { } undo } remedy)
-                await agents.AskAsync(run.ClusterId, remedy.Nodes[0], undo, remedy.AnswerWithin, run.Ending);
-            throw new OperationFailedException(failure);
-        }
-
-        run.Find(plan.Findings(now));
-        if (plan.Stopped(now).ToList() is [_, ..] stopped)
-            run.Tell(operation => operation with { StoppedGroups = stopped });
-        if (plan.Afterwards(now, false) is { } next)
-        {
-            await BeginAsync(run, cluster, actor, next);
-            await FollowAsync(run, cluster, actor, next);
-        }
-        else if (run.Now.Steps.Any(s => s.Name == InCluster))
-        {
-            run.Step(InCluster, OperationState.Done);
-        }
-    }
-
-    /// <returns>The snapshot that shows the result, or the failure.</returns>
-    private async Task<(ClusterStatus Now, Sentence? Failure)> WaitAsync(OperationRun run, LiveCluster cluster, ActionPlan plan)
-    {
-        for (var until = time.GetUtcNow() + plan.ThroughWithin; ; await run.PauseAsync(LookEvery))
-        {
-            var now = cluster.Current();
-            var step = plan.Next(now);
-            if (step is ActionStep.Withdrawn(var withdrawal))
-            {
-                run.Step(InCluster, OperationState.Cancelled, withdrawal);
-                throw new OperationWithdrawnException(withdrawal);
-            }
-
-            if (step is not ActionStep.Waiting(var waiting))
-                return (now, (step as ActionStep.Failed)?.Reason);
-            run.Step(InCluster, OperationState.Running, waiting);
-            if (time.GetUtcNow() > until)
-                throw new OperationFailedException(plan.ThroughWithin < TimeSpan.FromHours(1)
-                    ? (Sentence)$"The action was requested but has not finished after {plan.ThroughWithin.TotalMinutes:0} minutes: {waiting}."
-                    : $"The action was requested but has not finished after {plan.ThroughWithin.TotalHours:0} hours: {waiting}.");
-        }
-    }
-
-    /// <summary>Every agent is asked, whatever the others say; one that fails makes the whole fail.</summary>
-    private async Task AskAsync(OperationRun run, ActionPlan plan)
-    {
-        if (plan.Command is not { } command)
-            return;
-        var errors = new List<Sentence>();
-        foreach (var node in plan.Nodes)
-        {
-            run.Step(node, OperationState.Running);
-            var answer = await agents.AskAsync(run.ClusterId, node, command, plan.AnswerWithin, run.Ending);
-            run.Step(node, answer.Ok ? OperationState.Done : OperationState.Failed, answer.Error is { } failure ? (Sentence)$"{failure.Message}" : null);
-            if (answer.Error is { } error)
-                errors.Add($"{error.Message}");
-            if (answer.Value?.Findings is { Count: > 0 } findings)
-                run.Find(findings.Select(Sentence.Reported).Select(f => plan.Nodes.Count > 1 ? (Sentence)$"{node}: {f}" : f));
-        }
-
-        if (errors.Count > 0)
-            throw new OperationFailedException(Sentence.Join(errors));
-    }
-
-    /// <summary>A small change fits any document: when someone else was first it is made to theirs.</summary>
-    private async Task ChangeAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)
-    {
-        for (var tries = 1; ; tries++)
-        {
-            var head = cluster.Head;
-            var why = run.Now.Why is { Length: > 0 } given ? given : Sentence.Text(plan.Why);
-            var saved = await topologies.SaveAsync(new(actor, head.Name, plan.Change!(head.Topology), head.ETag, why) { What = run.Now.Kind }, run.Ending);
-            if (saved.Value is { } revision)
-            {
-                run.Tell(o => o with { Revision = revision.Number });
-                return;
-            }
-
-            if (saved.Error!.Code != Codes.PreconditionFailed || tries == MostTries)
-                throw new OperationFailedException($"{saved.Error.Message}");
-            await run.PauseAsync(LookEvery);
-        }
-    }
+    private PortalAction HostOf(OperationRun run, LiveCluster cluster, Actor actor) => new(run, cluster, actor, agents, topologies, time);
 }

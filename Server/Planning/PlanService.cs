@@ -36,8 +36,11 @@ public sealed class PlanService(
         var (there, topology) = target.Value!;
         var plan = new TopologyPlan(ProblemLimits.First(TopologyRules.Check(topology)),
             TopologyDiff.Compute(there.Head.Topology, topology, there.Head.MarksSince(number)));
-        return Answers.Ok(TopologyRules.Forbid(plan.Problems) || plan.Changes.Count == 0 ? plan
-            : await For(there).PlanChangeAsync(plan, topology, askNodes, cancellationToken));
+        if (TopologyRules.Forbid(plan.Problems) || plan.Changes.Count == 0)
+            return Answers.Ok(plan);
+        plan = await For(there).PlanChangeAsync(plan, topology, askNodes, cancellationToken);
+        var rollbacks = await AccessTo(there).EventsAsync(EventKind.RevisionRolledBack, cancellationToken);
+        return Answers.Ok(plan with { Notes = [.. RollbackTarget.Warnings(number, rollbacks).Select(Sentence.Text), .. plan.Notes] });
     }
 
     public async Task<Answer<TopologyPlan>> PlanActionAsync(
@@ -58,8 +61,7 @@ public sealed class PlanService(
         return Answers.Ok(await For(there).PlanCancellationAsync(situation, previous, cancellationToken));
     }
 
-    internal RequestPlanner For(LiveCluster cluster) =>
-        new(new PortalAccess(cluster, situations, topologies, events, whatIf, readiness, commands));
+    internal RequestPlanner For(LiveCluster cluster) => new(AccessTo(cluster));
 
     internal async Task<Outlook> CancelOutlookAsync(LiveCluster cluster, Guid operation, CancellationToken cancellationToken)
     {
@@ -68,6 +70,8 @@ public sealed class PlanService(
             ? await For(cluster).OutlookAsync(situation.OfCancellation(previous), cancellationToken)
             : Outlook.Harmless;
     }
+
+    private PortalAccess AccessTo(LiveCluster cluster) => new(cluster, situations, topologies, events, whatIf, readiness, commands);
 
     /// <summary>The topology to which the operation returns if it is cancelled; null: it is no rollout that can be.</summary>
     private static ClusterTopology? Previous(LiveCluster cluster, Situation situation, Guid operation) =>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Rollouts;
@@ -87,12 +88,20 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
             Restores = before.Info.Number,
         };
         var saved = await portal.Topologies.SaveAsync(edit, CancellationToken.None);
-        _rollback = saved.Value?.Number ?? throw new OperationFailedException(
+        var rollback = saved.Value ?? await FindRollbackAsync(); // the answer to an earlier commit may have been lost
+        _rollback = rollback?.Number ?? throw new OperationFailedException(
             $"Revision {baseline.Revision} caused a failure ({harm}) and could not be rolled back: {saved.Error!.Message}");
-        TellRolledBack(saved.Value.Number);
-        if (run.CancelledBy is null)
-            await portal.Alert.SendAsync(run.ClusterId, run.Now, harm.ToString());
         return new CommandResult(Ok: true);
+    }
+
+    public async Task AnnounceUndoAsync(RolloutProgress progress)
+    {
+        TellRolledBack(progress.Rollback);
+        if (run.CancelledBy is not null || _harm is null)
+            return;
+        portal.Events.Say(run.ClusterId, EventKind.RevisionRolledBack, EventSeverity.Warning,
+            ("revision", baseline.Revision.ToString(CultureInfo.InvariantCulture)), ("reason", Sentence.Text(_harm)));
+        await portal.Alert.SendAsync(run.ClusterId, run.Now, _harm.ToString());
     }
 
     public async Task<CommandResult> SendAsync(AgentCommand command)
@@ -104,13 +113,18 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
         return new CommandResult(answer.Ok);
     }
 
-    /// <summary>A cancellation does not interrupt the move back, because a pin would stay behind.</summary>
     public async Task StoreAsync(RolloutProgress progress)
     {
         if (progress is not { Phase: RolloutPhase.MovingBack, Pinned.Count: > 0 })
             return;
-        var context = StoredJson.Write(baseline with { Pinned = progress.Pinned });
-        await run.CheckpointAsync(context).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        try
+        {
+            await run.CheckpointAsync(StoredJson.Write(baseline with { Pinned = progress.Pinned }));
+        }
+        catch (OperationCanceledException) when (run.CancelledBy is not null)
+        {
+            // A cancellation does not interrupt the move back, because a pin would stay behind. A portal's stop does.
+        }
     }
 
     public void TellRolledBack(long number)

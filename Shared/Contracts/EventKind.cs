@@ -42,6 +42,10 @@ public static class EventKind
     /// <manual section="agents" fields="revision, reason"/>
     public const string RevisionRefused = "revision-refused";
 
+    /// <summary>A rollout has undone its revision, because the revision did harm.</summary>
+    /// <manual section="agents" fields="revision, reason"/>
+    public const string RevisionRolledBack = "revision-rolled-back";
+
     /// <summary>A user ran an action.</summary>
     /// <manual section="agents" fields="verb, target, by"/>
     public const string OperatorAction = "operator-action";

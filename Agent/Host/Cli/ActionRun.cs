@@ -42,7 +42,11 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         }
 
         request = ActionInput.Of(isForNode ? request with { Node = request.Node ?? self } : request, before.Status.Topology).Request;
-        var watch = new ActionWatch(_state, self, before, time, Console.Out, Console.Error) { Seconds = parsed.GetValue(Flags.Timeout) };
+        var watch = new ActionWatch(_state, self, before, time, cancel)
+        {
+            Seconds = parsed.GetValue(Flags.Timeout),
+            Commit = step => CommitAsync(request, step, hasShownPlan: true),
+        };
         if (OperationRequest.HasPlan(request.Kind) && !ActionCommands.MakesRevision(request.Kind)
             && !await ApproveAsync(request, before.Status))
             return;
@@ -115,10 +119,10 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     {
         var response = ControlCommands.Show(ControlClient.Ask(_state, request));
         if (Waits && request.Verb == OperationKind.Standby)
-            await watch.StandbyAsync(cancel);
+            await watch.StandbyAsync();
         // A move to a node that is ruled out has always been a valid way to pin a group for later.
         else if (Waits && request.Verb == OperationKind.Move && (request.Target is null || response.Note is null))
-            await watch.MoveAsync(request.Group!, request.Target, cancel);
+            await watch.MoveAsync(request.Group!, request.Target);
     }
 
     private async Task CarryOutAsync(OperationRequest request, ClusterStatus status, ActionWatch watch)
@@ -133,22 +137,23 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
             Terminal.Line($"{request.Kind} {action.Subject}: {(Waits ? "done" : "requested")}");
     }
 
-    /// <summary>One revision for each step of the action. A command that does not wait makes all steps in one.</summary>
     private async Task ChangeAsync(OperationRequest request, ActionPlan first, ActionWatch watch)
     {
-        for (var step = first; step is not null;)
-        {
-            var session = new ChangeSession(parsed, time, cancel) { HasShownPlan = !ReferenceEquals(step, first) };
-            var change = Waits ? step.Change! : step.WholeChange!;
-            var applied = await session.ApplyAsync(change(session.Topology), action: request);
-            _approval.Enforce(applied.Plan);
-            if (!Waits)
-                return;
-            var end = await watch.FollowAsync(step, applied.Revision.Number, cancel);
-            step = step.Afterwards(end, false);
-            if (step is null)
-                Terminal.Lines(RolloutFollower.NewProblems(watch.ProblemsSinceStart(end)));
-        }
+        var revision = await CommitAsync(request, first, hasShownPlan: false);
+        if (!Waits)
+            return;
+        var end = await watch.FollowAsync(first, revision);
+        Terminal.Lines(RolloutFollower.NewProblems(watch.ProblemsSinceStart(end)));
+    }
+
+    /// <summary>One revision for each step of the action. A command that does not wait makes all steps in one.</summary>
+    private async Task<long> CommitAsync(OperationRequest request, ActionPlan step, bool hasShownPlan)
+    {
+        var session = new ChangeSession(parsed, time, cancel) { HasShownPlan = hasShownPlan };
+        var change = Waits ? step.Change! : step.WholeChange!;
+        var applied = await session.ApplyAsync(change(session.Topology), action: request);
+        _approval.Enforce(applied.Plan);
+        return applied.Revision.Number;
     }
 
     /// <summary>Every agent is asked, whatever the others say.</summary>
@@ -159,6 +164,6 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         if (results.FindAll(one => one.Result?.Ok != true) is [_, ..] failed)
             throw new AgentException(string.Join(' ', failed.Select(one => $"{one.Node}: {one.Result?.Error ?? "no answer in time."}")));
         if (Waits)
-            await watch.FollowAsync(action, revision: 0, cancel);
+            await watch.FollowAsync(action, revision: 0);
     }
 }

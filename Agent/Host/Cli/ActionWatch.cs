@@ -3,52 +3,83 @@ using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary>Follows an action through the local agent, by the same rules as the portal.</summary>
-internal sealed class ActionWatch(string state, string node, ClusterView before, TimeProvider time, TextWriter output, TextWriter notes)
+/// <summary>The command as the host of an action's rollout. It reads the cluster through the local agent.</summary>
+internal sealed class ActionWatch(string state, string node, ClusterView before, TimeProvider time, CancellationToken cancellation)
+    : IActionHost
 {
     /// <summary>Then a member is no longer asked, because each question occupies the agent's control socket for seconds.</summary>
     private const int MostMisses = 4;
 
     private static readonly TimeSpan LongestAbsence = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(5);
 
     private readonly List<string> _silent = [];
+    private long _began;
+    private long _revision;
+    private bool _needsEvents;
+    private string _shownWait = "";
 
     /// <value>The user's limit for the wait, if any.</value>
     public int? Seconds { get; init; }
 
+    /// <value>Commits a later step of the action, and returns the number of its revision.</value>
+    public required Func<ActionPlan, Task<long>> Commit { get; init; }
+
+    public TimeSpan Elapsed => time.GetElapsedTime(_began);
+
     /// <param name="revision">The one that the action has made; 0: none.</param>
     /// <returns>The status that shows the result.</returns>
     /// <exception cref="AgentException">It has failed, was cancelled by a later request, or takes too long.</exception>
-    public async Task<ClusterStatus> FollowAsync(ActionPlan action, long revision, CancellationToken cancellation)
+    public Task<ClusterStatus> FollowAsync(ActionPlan action, long revision)
     {
-        var end = await UntilAsync(action.ThroughWithin, view =>
-        {
-            // The view has the local agent's topology, in which the action would look withdrawn until that agent has the revision.
-            if (view.ReportOf(node)?.RevisionNumber < revision)
-                return new ActionStep.Waiting($"{node} has not applied the revision yet");
-            var now = Members.ThroughAgent(state).WithEvents(view.Status);
-            // A node's events may have been missing before, and an earlier fencing must not pass for this one.
-            return action.Next(now with { RecentEvents = [.. now.RecentEvents.Where(e => e.At > before.ReportOf(e.Node)?.At)] });
-        }, cancellation);
-        foreach (var finding in action.Findings(end.Status))
-            await notes.WriteLineAsync($"{finding}");
-        return end.Status;
+        _revision = revision;
+        _needsEvents = true;
+        return RollOutAsync(OnceApplied(action));
     }
 
+    public async Task<ClusterStatus> LookAsync()
+    {
+        var view = await LookAtAllAsync();
+        if (!_needsEvents)
+            return view.Status;
+        var now = Members.ThroughAgent(state).WithEvents(view.Status);
+        // A node's events may have been missing before, and an earlier fencing must not pass for this one.
+        return now with { RecentEvents = [.. now.RecentEvents.Where(e => e.At > before.ReportOf(e.Node)?.At)] };
+    }
+
+    public Task PauseAsync(Sentence waitsFor)
+    {
+        if (Elapsed > QuietFor && waitsFor.ToString() != _shownWait)
+        {
+            _shownWait = waitsFor.ToString();
+            Terminal.Note($"Waiting: {_shownWait}");
+        }
+
+        return Task.Delay(Rollout.LookEvery, time, cancellation);
+    }
+
+    public void Report(ActionPlan step, ClusterStatus end)
+    {
+        foreach (var finding in step.Findings(end))
+            Terminal.Note($"{finding}");
+    }
+
+    public async Task BeginAsync(ActionPlan step, bool isUndo) => _revision = await Commit(step);
+
     /// <exception cref="AgentException">A group does not stop here, or does not serve on the node that got it.</exception>
-    public async Task StandbyAsync(CancellationToken cancellation)
+    public async Task StandbyAsync()
     {
         foreach (var group in Busy(before, unmanaged: true))
-            await notes.WriteLineAsync($"{group} is unmanaged, so it still runs on {node}.");
+            Terminal.Note($"{group} is unmanaged, so it still runs on {node}.");
         if (Busy(before, unmanaged: false) is [_, ..] groups)
         {
             var leaving = new ActionPlan(node)
@@ -57,21 +88,21 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
                 WaitsFor = now => Busy(ClusterView.Of(now), unmanaged: false)
                     .Select(group => (Sentence)$"{group} still runs on {node}").FirstOrDefault(),
             };
-            await FollowAsync(new(before, groups) { Leaving = node }, groups, leaving, cancellation);
+            await FollowAsync(new(before, groups) { Leaving = node }, groups, leaving);
         }
 
         if (ActionPlanner.RemainingTraffic(before.Status.Topology, node) is { } traffic)
-            await notes.WriteLineAsync($"{traffic}");
+            Terminal.Note($"{traffic}");
     }
 
     /// <param name="target">Null: the pin ends, so the group may fail back.</param>
     /// <exception cref="AgentException">The group does not serve there.</exception>
-    public Task MoveAsync(string group, string? target, CancellationToken cancellation) => before.Group(group) switch
+    public Task MoveAsync(string group, string? target) => before.Group(group) switch
     {
         not { IsWanted: true, Declared.OnEveryMember: false } => Task.CompletedTask,
-        _ when target is not null => ArrivalAsync(group, target, cancellation),
+        _ when target is not null => ArrivalAsync(group, target),
         { PinnedTo: not null, Owners.Count: > 0 } =>
-            FollowAsync(new(before, [group]), [group], new(group) { WaitsFor = now => MovePlanner.StillPinned(now, group) }, cancellation),
+            FollowAsync(new(before, [group]), [group], new(group) { WaitsFor = now => MovePlanner.StillPinned(now, group) }),
         _ => Task.CompletedTask,
     };
 
@@ -92,56 +123,58 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
     private List<string> Busy(ClusterView view, bool unmanaged) => [.. (view.ReportOf(node)?.Groups ?? [])
         .Where(g => !g.State.IsIdle() && unmanaged == view.Group(g.Group) is { Declared.Unmanaged: true }).Select(g => g.Group)];
 
-    private Task ArrivalAsync(string group, string target, CancellationToken cancellation)
+    private Task ArrivalAsync(string group, string target)
     {
         var pin = new ActionPlan(group) { Withdrawal = Withdrawals.OfPin(before.Status, group, target) };
-        return FollowAsync(new(before, [group]) { Destination = (group, target) }, [group], pin, cancellation);
+        return FollowAsync(new(before, [group]) { Destination = (group, target) }, [group], pin);
     }
 
     /// <param name="request">What has to happen before the groups' new places count.</param>
-    private async Task FollowAsync(Relocation move, List<string> groups, ActionPlan request, CancellationToken cancellation)
+    private async Task FollowAsync(Relocation move, List<string> groups, ActionPlan request)
     {
         var action = request with
         {
             Failure = now => move.Failure(now) ?? FailedStop(ClusterView.Of(now), groups),
             WaitsFor = now => request.WaitsFor(now) ?? (IsBlind(ClusterView.Of(now)) ? null : move.WaitsFor(now)),
+            ThroughWithin = move.Within,
         };
-        var end = await UntilAsync(move.Within, now => action.Next(now.Status), cancellation);
+        var end = ClusterView.Of(await RollOutAsync(action));
         Conclude(move, end, groups, IsBlind(end));
 
         bool IsBlind(ClusterView now) => !before.HasQuorum || _silent.Contains(now.ReportOf(node)?.Membership.Coordinator ?? "");
     }
 
-    private async Task<ClusterView> UntilAsync(TimeSpan within, Func<ClusterView, ActionStep> next, CancellationToken cancellation)
+    /// <summary>A look has the local agent's topology, in which the step would seem withdrawn until that agent has its revision.</summary>
+    private ActionPlan OnceApplied(ActionPlan step) => step with
     {
-        string? shown = null;
-        within = Seconds is { } limit ? TimeSpan.FromSeconds(limit) : within;
-        for (var began = time.GetTimestamp(); ; await Task.Delay(Pause, time, cancellation))
-        {
-            var now = await LookAtAllAsync(cancellation);
-            var step = next(now);
-            if (step is ActionStep.Withdrawn withdrawn)
-                throw new AgentException($"Cancelled. {withdrawn.Reason}");
-            if (step is ActionStep.Failed failed)
-                throw new AgentException($"{failed.Reason}");
-            if (step is not ActionStep.Waiting waiting)
-                return now;
-            var wait = waiting.For.ToString();
-            if (time.GetElapsedTime(began) > within)
-            {
-                throw new AgentException($"After {within.TotalSeconds:0} s, {wait.TrimEnd('.')}. The request stays in force.",
-                    Seconds is null ? ExitCodes.Failed : (int)ExitCode.TimedOut);
-            }
+        Withdrawal = now => IsBehind(now) ? null : step.Withdrawal(now),
+        Failure = now => IsBehind(now) ? null : step.Failure(now),
+        WaitsFor = now => IsBehind(now) ? (Sentence)$"{node} has not applied the revision yet" : step.WaitsFor(now),
+        Afterwards = (now, hasFailed) => step.Afterwards(now, hasFailed) is { } next ? OnceApplied(next) : null,
+    };
 
-            if (time.GetElapsedTime(began) > QuietFor && wait != shown)
-                await notes.WriteLineAsync($"Waiting: {shown = wait}");
-        }
+    private bool IsBehind(ClusterStatus now) => now.Nodes.Any(one => one.Name == node && one.Report?.RevisionNumber < _revision);
+
+    private async Task<ClusterStatus> RollOutAsync(ActionPlan action)
+    {
+        _began = time.GetTimestamp();
+        var rollout = new ActionRollout(this) { Limit = Seconds is { } limit ? TimeSpan.FromSeconds(limit) : null };
+        var (result, end) = await rollout.FollowAsync(action);
+        return result switch
+        {
+            ActionStep.Withdrawn withdrawn => throw new AgentException($"Cancelled. {withdrawn.Reason}"),
+            ActionStep.Failed failed => throw new AgentException($"{failed.Reason}"),
+            ActionStep.TimedOut late => throw new AgentException(
+                $"After {late.After.TotalSeconds:0} s, {late.For.ToString().TrimEnd('.')}. The request stays in force.",
+                Seconds is null ? ExitCodes.Failed : (int)ExitCode.TimedOut),
+            _ => end,
+        };
     }
 
     /// <summary>One lost answer must not pass for a result, nor a restart of the local agent for a failure.</summary>
-    private async Task<ClusterView> LookAtAllAsync(CancellationToken cancellation)
+    private async Task<ClusterView> LookAtAllAsync()
     {
-        for (var (began, misses) = (time.GetTimestamp(), 0); ; await Task.Delay(Pause, time, cancellation))
+        for (var (began, misses) = (time.GetTimestamp(), 0); ; await Task.Delay(Rollout.LookEvery, time, cancellation))
         {
             try
             {
@@ -164,19 +197,19 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
     {
         if (isBlind)
         {
-            notes.WriteLine("The result is unknown, because no coordinator with quorum answers. Run status on the other nodes.");
+            Terminal.Note("The result is unknown, because no coordinator with quorum answers. Run status on the other nodes.");
             return;
         }
 
         foreach (var group in groups.Select(now.Group).OfType<GroupView>())
         {
             if (group.Owners.Count > 0)
-                output.WriteLine($"{group.Name} runs on {string.Join(", ", group.Owners)}.");
+                Terminal.Line($"{group.Name} runs on {string.Join(", ", group.Owners)}.");
             else if (group.Plan?.Target is { } target)
-                notes.WriteLine($"{group.Name} goes to {target}, which does not answer. Run status there.");
+                Terminal.Note($"{group.Name} goes to {target}, which does not answer. Run status there.");
         }
 
         foreach (var finding in move.Findings(now.Status))
-            notes.WriteLine(finding);
+            Terminal.Note($"{finding}");
     }
 }

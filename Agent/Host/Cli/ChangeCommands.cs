@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Topology;
@@ -60,10 +61,21 @@ internal static class ChangeCommands
             var target = session.Args.GetValue(number) is { } named
                 ? Find(session.State, named) ?? session.History.Ancestor(named) ?? throw Missing(session.State, named)
                 : previous ?? throw new AgentException("No member that answers has the previous revision. Name another, or use apply.");
+            await WarnOfHarmAsync(session, session.Args.GetValue(number));
             await session.ApplyAsync(RollbackTarget.Of(target, session.Topology, previous ?? target));
             if (!session.IsDryRun)
                 session.Bases.ForgetApplied();
         });
+    }
+
+    private static async Task WarnOfHarmAsync(ChangeSession session, long? named)
+    {
+        foreach (var warning in session.History.RollbackWarnings(named))
+        {
+            Terminal.Note($"warning: {warning}");
+            if (!session.IsDryRun)
+                await session.Approval.PauseAsync();
+        }
     }
 
     private static Command Export()

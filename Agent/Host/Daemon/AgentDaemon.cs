@@ -63,7 +63,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         // The ways in: the control socket, other members, monitoring and the portal.
         var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, host.Time);
         status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection];
-        _rollouts = new(host.State, () => Memory.Revision!, host.Time, log);
+        _rollouts = new(host.State, () => Memory.Revision!, host.Time, log) { Events = Events };
         Control = Commands(commands, status);
         _peers.Serve(Control.AnswerMember);
         View = new(status, _peers.NewClient(), _handovers);

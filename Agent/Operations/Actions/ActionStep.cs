@@ -11,6 +11,9 @@ internal abstract record ActionStep
 
     internal sealed record Failed(Sentence Reason) : ActionStep;
 
+    /// <summary>The wait is over, and the request stays in force.</summary>
+    internal sealed record TimedOut(Sentence For, TimeSpan After) : ActionStep;
+
     /// <summary>A later request has taken the goal back.</summary>
     internal sealed record Withdrawn(Sentence Reason) : ActionStep;
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -19,6 +21,14 @@ internal static class RollbackTarget
         var (kept, now) = (WithState(old, current), CanonicalJson.Write(current));
         return CanonicalJson.Write(kept) == now && CanonicalJson.Write(WithState(previous, current)) == now ? old : kept;
     }
+
+    /// <summary>After an automatic rollback the previous revision is the harmful one, and an operator may not have noticed.</summary>
+    public static IEnumerable<Sentence> Warnings(long revision, IEnumerable<ClusterEvent> events) => events
+        .Where(e => e.Kind == EventKind.RevisionRolledBack)
+        .Where(e => e.Data.GetValueOrDefault("revision") == revision.ToString(CultureInfo.InvariantCulture))
+        .Select(e => Sentence.Reported(e.Data.GetValueOrDefault("reason")))
+        .Select(harm => (Sentence)$"This restores revision {revision}, which was rolled back because it did harm: {harm}")
+        .Take(1);
 
     private static ClusterTopology WithState(ClusterTopology old, ClusterTopology current)
     {

@@ -22,6 +22,9 @@ internal interface IRolloutHost
     /// <summary>Commits the previous topology, in the place of the rollout's revision only.</summary>
     Task<CommandResult> UndoAsync();
 
+    /// <summary>Tells those who do not follow the rollout that its revision has been undone.</summary>
+    Task AnnounceUndoAsync(RolloutProgress progress);
+
     Task<CommandResult> SendAsync(AgentCommand command);
 
     Task StoreAsync(RolloutProgress progress);

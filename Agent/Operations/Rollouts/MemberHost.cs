@@ -39,6 +39,8 @@ internal abstract class MemberHost(RolloutStart start) : IRolloutHost
         return Task.FromResult(isNewest ? Commit(held, CanonicalJson.ReadStored(start.Previous)) : new(Ok: false, "It is not the newest."));
     }
 
+    public abstract Task AnnounceUndoAsync(RolloutProgress progress);
+
     public abstract Task<CommandResult> SendAsync(AgentCommand command);
 
     public abstract Task StoreAsync(RolloutProgress progress);

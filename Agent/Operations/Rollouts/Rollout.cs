@@ -98,6 +98,7 @@ internal sealed class Rollout(IRolloutPolicy policy, IRolloutHost host, RolloutP
         {
             case RevisionStanding.Undone undone:
                 Progress = Progress with { Rollback = undone.By };
+                await host.AnnounceUndoAsync(Progress);
                 await EnterAsync(RolloutPhase.MovingBack);
                 break;
             case RevisionStanding.Replaced replaced:

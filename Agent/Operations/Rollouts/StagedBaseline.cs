@@ -34,6 +34,9 @@ internal sealed record StagedBaseline : HarmBaseline
 
     public long RollbackTarget() => InForce ?? Revision - 1;
 
+    /// <summary>Where the next portal goes on, if it finds the revision that has undone this one.</summary>
+    public RolloutProgress ProgressAfter(long rollback) => new(RolloutPhase.MovingBack, [], Pinned) { Rollback = rollback };
+
     public HarmScope ScopeOf(IReadOnlySet<string> released, bool isLast, TimeSpan age) => new(Staging, released, isLast, age)
     {
         IsCutOff = Staging.Order == RolloutOrder.PathsFirst && !isLast,

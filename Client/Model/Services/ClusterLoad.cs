@@ -11,6 +11,9 @@ public sealed record ClusterLoad(
 {
     private static readonly PerSnapshot<ClusterLoad> Summed = new(Sum);
 
+    /// <value>The troubled servers that an administrator has drained on purpose, and that need no attention.</value>
+    public int Drained => Troubled.Count(server => server.IsOutOfService || server.State is "drained" or "draining");
+
     public static ClusterLoad Of(ClusterStatus status, DateTimeOffset now) => Summed.Of(status, now);
 
     private static ClusterLoad Sum(ClusterStatus status, DateTimeOffset now)

@@ -75,6 +75,8 @@ public sealed class UnattendedRolloutTests : IDisposable
         Pair.Until(() => Pair.Session(requests: 1, timeoutMs: 200) > 0, "the VIP does not return");
         Pair.Until(() => StoredRollouts.Length == 0, "the rollout does not end");
         Assert.DoesNotContain("pinned", Pair.Command(1, "status"));
+        Assert.Contains($"Revision {revision - 1} was rolled back: ", Pair.Command(2, "events"));
+        Assert.Contains($"warning: This restores revision {revision - 1}, which was rolled back", Pair.Command(2, "rollback --dry-run"));
     }
 
     /// <summary>Returns the process id of the command, which still waits.</summary>

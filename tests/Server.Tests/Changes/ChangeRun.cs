@@ -82,10 +82,8 @@ internal sealed partial class ChangeRun
         _portal.HasNews = true;
         if (said.Kind == EventKind.NodeFenced && !IsFencedAgain(said.Data["target"]))
             _fenced.Add(said.Data["target"]);
-        var id = _portal.Events.Count + 1;
         if (said.Kind is EventKind.NodeFenced or EventKind.NodeUp)
-            _portal.Events.Insert(0,
-                new(id, _portal.Topology.Name, node, id, Pictures.Now + _cluster.Elapsed, said.Kind, said.Severity, said.Data));
+            _portal.Record(node, said);
     }
 
     private void Play()
@@ -219,7 +217,7 @@ internal sealed partial class ChangeRun
             Begin($"{action.Kind} {prepared.Subject}", prepared.Change?.Invoke(_portal.Topology) ?? _portal.Topology, action);
         var waits = action is { Kind: OperationKind.Standby } or { Kind: OperationKind.Move, Target: not null }
             && prepared.Obstacle is null;
-        var error = _portal.Act(action, waits ? prepared : prepared with { WaitsFor = _ => null });
+        var error = _portal.Act(waits ? prepared : prepared with { WaitsFor = _ => null });
         var moved = plan.Where(i => i.Effect == ImpactEffect.Move && (i.From == action.Node || i.Group == action.Group)).ToList();
         if (waits && error is null)
             Require(_clients.Where(c => moved.Exists(i => i.Subject == c.Subject && !c.IsOn(i.To))).Select(c => $"done, but {c}"));

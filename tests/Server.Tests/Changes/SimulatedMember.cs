@@ -34,6 +34,8 @@ internal sealed class SimulatedMember(RolloutStart start, Cluster cluster, Simul
         Rollout Resume() => new(new PlainPolicy(start), member, StoredJson.Read<RolloutProgress>(member._stored), portal.Driver.Now);
     }
 
+    public override Task AnnounceUndoAsync(RolloutProgress progress) => Task.CompletedTask;
+
     public override Task<CommandResult> SendAsync(AgentCommand command) => Task.FromResult(revisions.Driver.Send(command));
 
     public override Task StoreAsync(RolloutProgress progress) =>

@@ -65,20 +65,17 @@ internal sealed partial class SimulatedPortal
     public Action Start(OperationRequest action, ActionPlan plan)
     {
         var operation = Add(action.Kind, plan.Subject, plan.Command is null ? null : action);
-        if (plan.Change is { } change)
-            Apply(change(Topology));
-        foreach (var machine in plan.Command is null ? [] : plan.Nodes.Select(node => cluster[node]))
-            Command(machine, action);
+        Begin(plan);
         if (plan.Command is not null)
             cluster.Run(TimeSpan.FromMilliseconds(2)); // the turn lasts until the agents have answered
         return () =>
         {
-            Act(action, plan with { Command = null, Change = null, ThroughWithin = Rollout.LookEvery });
+            Follow(plan with { ThroughWithin = TimeSpan.Zero });
             _operations.Remove(operation);
         };
     }
 
-    private ClusterOperation Add(string kind, string subject, OperationRequest? request)
+    public ClusterOperation Add(string kind, string subject, OperationRequest? request)
     {
         _operations.Insert(0, new()
         {

@@ -55,6 +55,8 @@ internal sealed partial class SimulatedPortal : IRolloutHost
         Apply(Previous);
     }));
 
+    public Task AnnounceUndoAsync(RolloutProgress progress) => Task.CompletedTask;
+
     public Task<CommandResult> SendAsync(AgentCommand command) => Task.FromResult(Driver.Send(command));
 
     public Task StoreAsync(RolloutProgress progress) => Task.FromResult(
@@ -63,7 +65,7 @@ internal sealed partial class SimulatedPortal : IRolloutHost
     private Rollout Resume()
     {
         var baseline = StoredJson.Read<StagedBaseline>(_context);
-        var movingBack = new RolloutProgress(RolloutPhase.MovingBack, [], baseline.Pinned) { Rollback = _revisions.Count };
+        var movingBack = baseline.ProgressAfter(rollback: _revisions.Count);
         return new(new StagedPolicy(baseline), this, IsUndone ? movingBack : RolloutProgress.Initial, Driver.Now);
     }
 

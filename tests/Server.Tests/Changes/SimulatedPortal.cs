@@ -74,28 +74,10 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         return MemberStatus.Of(Topology, reports) with { RecentEvents = [.. Events.Where(e => cluster[e.Node].Healthy)] };
     }
 
-    /// <summary>Returns once the portal would call the action done or failed; then with its error.</summary>
-    public string? Act(OperationRequest action, ActionPlan plan)
+    public void Record(string node, EmitEvent said)
     {
-        if (plan.Change is { } change)
-            Apply(change(Topology));
-        foreach (var machine in plan.Command is null ? [] : plan.Nodes.Select(node => cluster[node]))
-            Command(machine, action);
-        for (var until = cluster.Elapsed + plan.ThroughWithin; cluster.Elapsed < until; AwaitReports())
-        {
-            var status = Status();
-            var step = plan.Next(status);
-            if (step is ActionStep.Withdrawn withdrawn)
-                return withdrawn.Reason.ToString();
-            if (step is ActionStep.Waiting)
-                continue;
-            var failure = (step as ActionStep.Failed)?.Reason;
-            if (plan.Afterwards(status, failure is not null) is { Command: { } next } then)
-                Act(new(next.Verb, Group: next.Group, Target: next.Target), then);
-            return failure?.ToString();
-        }
-
-        return "timed out";
+        var id = Events.Count + 1;
+        Events.Insert(0, new(id, Topology.Name, node, id, Pictures.Now + cluster.Elapsed, said.Kind, said.Severity, said.Data));
     }
 
     /// <summary>An agent that connects gets the revision that is due for it.</summary>
@@ -105,18 +87,6 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         Checks?.Follow(machine, machine.Topology);
         if (_released?.Contains(machine.Name) != false)
             Give([machine]);
-    }
-
-    private static void Command(Machine machine, OperationRequest action)
-    {
-        if (action.Kind is OperationKind.Standby or OperationKind.Online)
-            machine.Standby = action.Kind == OperationKind.Standby;
-        machine.Agent?.Enqueue(action.Kind switch
-        {
-            OperationKind.Move => new MoveRequested(action.Group!, action.Target),
-            OperationKind.Restart => new RestartRequested(action.Group!),
-            _ => new StandbyChanged(machine.Standby, "operator"),
-        });
     }
 
     /// <summary>Agents report once a second and after each event. To judge the same reports again would double the cost of a run.</summary>

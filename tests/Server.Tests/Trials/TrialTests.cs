@@ -62,6 +62,20 @@ public sealed class TrialTests(PortalFixture portal)
         Assert.Contains("no longer reach lb2", (string?)alert["cause"], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_plan_of_a_rollback_names_the_harm_that_its_revision_has_done()
+    {
+        var etag = await portal.CreateAsync(_topology);
+        await using var agents = await AgentsAsync(deafWith: 2);
+        await portal.EndedAsync(_topology.Name, await ApplyAsync(etag));
+        await portal.UntilAsync(_topology.Name, s => s.RecentEvents.Any(e => e.Kind == EventKind.RevisionRolledBack));
+
+        using var admin = portal.Admin();
+        using var answer = await admin.PostAsync($"/api/v1/clusters/{_topology.Name}/revisions/2/rollback?dryRun=true", content: null);
+
+        Assert.Matches("This restores revision 2, .*no longer reach lb2", await answer.Content.ReadAsStringAsync());
+    }
+
     /// <summary>The portal that began ends in the middle; agents stay with the other one.</summary>
     [Fact]
     [Trait("Suite", "extended")]

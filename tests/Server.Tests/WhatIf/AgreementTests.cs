@@ -39,7 +39,7 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
         var story = new SimulatedCluster(scenario);
         if (story.Declared.Any(Unreported().IsMatch))
             yield break;
-        var actions = story.Actions.TakeWhile(action => !Unreported().IsMatch(action)).ToList();
+        var actions = story.Actions.TakeWhile(action => !Unreported().IsMatch(action)).Where(action => !IsFutureFault(action)).ToList();
         var asking = false;
         foreach (var (at, action) in actions.Index())
         {
@@ -50,6 +50,9 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
             story.Do(action);
         }
     }
+
+    /// <summary>No report shows a promotion that is going to hang, so the rest of the scenario is compared without that fault.</summary>
+    private static bool IsFutureFault(string action) => action.StartsWith("the next promote hangs", StringComparison.Ordinal);
 
     private static Asked Compare(string name, SimulatedCluster simulated, List<string> before, List<string> next)
     {
@@ -121,9 +124,9 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
     /// A scenario counts up to such a line.
     /// </summary>
     [GeneratedRegex(
-        "cannot|stops take|takes up to|the next \\w+ hangs|fencing takes|boot again|freeze the agent|kill the agent|stands still"
+        "cannot|stops take|takes up to|fencing takes|boot again|freeze the agent|kill the agent|stands still"
         + "|the network (loses|delays)"
-        + "|first version|has no gate|the disk of|a clone of|the portal|no portal|publish:|revise on|by seed|started by hand",
+        + "|first version|has no gate|the disk of|a clone of|the portal|publish:|revise on|by seed|started by hand",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 600_000)]
     private static partial Regex Unreported();
 

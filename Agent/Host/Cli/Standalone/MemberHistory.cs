@@ -1,8 +1,10 @@
 using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli.Standalone;
@@ -16,6 +18,16 @@ internal sealed class MemberHistory(StateDirectory state, JoinSecret held, Membe
     /// <summary>Null: no member that answers has it.</summary>
     public ClusterTopology? Ancestor(long number) =>
         held.Revision.Lineage?.Ancestors.Where(one => one.Number == number).Select(one => Find(one.Hash)).LastOrDefault();
+
+    /// <param name="named">The revision to restore, unless it is the previous one.</param>
+    public IEnumerable<Sentence> RollbackWarnings(long? named)
+    {
+        var reports = members.Reports([.. held.Topology.Nodes.Select(node => node.Name)]);
+        if (reports.Count == 0)
+            return [];
+        var status = members.WithEvents(MemberStatus.Of(held.Topology, reports), Members.HistoryVerb);
+        return RollbackTarget.Warnings(named ?? held.Revision.Number - 1, status.RecentEvents);
+    }
 
     /// <summary>Against a file that would undo what was changed since its export.</summary>
     public IReadOnlyList<string> Objections(TopologyFile? file, FileBases bases, IReadOnlyList<TopologyChange> planned, bool isStrict)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;
@@ -27,6 +28,9 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
 
     /// <value>False in a command that stands in for an older agent, which would not continue the rollout.</value>
     public bool IsStored { get; init; } = true;
+
+    /// <value>Only the daemon has an event log.</value>
+    public EventLog? Events { get; init; }
 
     /// <summary>Continues what an earlier process has left.</summary>
     public void Resume()
@@ -89,7 +93,7 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
 
     private void Drive(RolloutStart start, Run run)
     {
-        var member = new RolloutMember(start, state, held, progress => Store(start, progress));
+        var member = new RolloutMember(start, state, held, progress => Store(start, progress)) { Events = Events };
         var rollout = new Rollout(new PlainPolicy(start), member, run.Progress, DateTimeOffset.UnixEpoch);
         var began = time.GetTimestamp();
 

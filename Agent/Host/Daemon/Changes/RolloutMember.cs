@@ -1,7 +1,9 @@
+using System.Globalization;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -13,6 +15,10 @@ internal sealed class RolloutMember(RolloutStart start, StateDirectory state, Fu
     : MemberHost(start)
 {
     private readonly Members _members = Members.ThroughAgent(state.Path);
+    private readonly string _revision = start.Revision.ToString(CultureInfo.InvariantCulture);
+
+    /// <inheritdoc cref="RolloutDriver.Events"/>
+    public EventLog? Events { get; init; }
 
     protected override RevisionEnvelope Held => held();
 
@@ -35,6 +41,13 @@ internal sealed class RolloutMember(RolloutStart start, StateDirectory state, Fu
             throw new AgentException(obstacle);
         commit.Commit(commit.Sign(topology), topology);
     });
+
+    public override Task AnnounceUndoAsync(RolloutProgress progress)
+    {
+        var cause = progress.Reasons is [var first, ..] ? first : "a service has ended";
+        Events?.Emit(EventKind.RevisionRolledBack, EventSeverity.Warning, ("revision", _revision), ("reason", cause));
+        return Task.CompletedTask;
+    }
 
     public override Task<CommandResult> SendAsync(AgentCommand command) =>
         Task.FromResult(Try(() => ControlClient.Ask(state.Path, new ControlRequest(command.Verb, command.Group, command.Target))));

@@ -1,0 +1,46 @@
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Operations.Rollouts;
+
+/// <summary>
+/// The rollout of an action, such as a move: watch each step until the cluster shows its goal, begin the next, and undo one that fails.
+/// It stores nothing, because the cluster shows how far an action is. It has no clock and no I/O of its own.
+/// </summary>
+internal sealed class ActionRollout(IActionHost host)
+{
+    /// <value>The operator's limit for each step, if there is one.</value>
+    public TimeSpan? Limit { get; init; }
+
+    /// <param name="step">The host has begun it already.</param>
+    public async Task<(ActionStep Result, ClusterStatus End)> FollowAsync(ActionPlan step)
+    {
+        var (result, end) = await WatchAsync(step);
+        if (result is ActionStep.Failed && step.Afterwards(end, true) is { } undo)
+            await host.BeginAsync(undo, isUndo: true);
+        if (result is not ActionStep.Done)
+            return (result, end);
+
+        host.Report(step, end);
+        if (step.Afterwards(end, false) is not { } next)
+            return (result, end);
+        await host.BeginAsync(next, isUndo: false);
+        return await FollowAsync(next);
+    }
+
+    private async Task<(ActionStep Result, ClusterStatus End)> WatchAsync(ActionPlan step)
+    {
+        var limit = Limit ?? step.ThroughWithin;
+        var began = host.Elapsed;
+        while (true)
+        {
+            var now = await host.LookAsync();
+            var result = step.Next(now);
+            if (result is not ActionStep.Waiting waiting)
+                return (result, now);
+            if (host.Elapsed - began > limit)
+                return (new ActionStep.TimedOut(waiting.For, limit), now);
+            await host.PauseAsync(waiting.For);
+        }
+    }
+}

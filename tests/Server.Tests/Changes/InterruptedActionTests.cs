@@ -1,0 +1,94 @@
+using ClusterPortal.Agent.Simulation;
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Operations;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Changes;
+
+/// <summary>The portal dies or stalls while it follows a move. The next one has only the operation's stored context.</summary>
+[Trait("Work", "simulation")]
+public sealed class InterruptedActionTests
+{
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void A_move_to_the_preferred_node_has_its_true_result_and_leaves_no_pin(bool startFails, bool dies)
+    {
+        var steps = 0;
+        new Site().MoveBack(startFails, atStep: () => steps++);
+        Assert.True(steps >= 4, $"only {steps} steps");
+
+        Assert.All(Enumerable.Range(1, steps), chosen =>
+        {
+            var site = new Site();
+            var passed = 0;
+            site.MoveBack(startFails, atStep: () =>
+            {
+                if (++passed != chosen)
+                    return;
+                site.Cluster.Run(TimeSpan.FromSeconds(dies ? 3 : 25));
+                if (dies)
+                    throw new OperationCanceledException();
+            });
+        });
+    }
+
+    private sealed class Site
+    {
+        private static readonly OperationRequest Move = new(OperationKind.Move, Group: "web", Target: "n1");
+
+        private static readonly ClusterTopology Topology = new()
+        {
+            Name = "site",
+            Failback = new() { Mode = FailbackMode.Off },
+            Paths = [new() { Name = "lan", Kind = PathKind.Broadcast, Interface = "eth1" }],
+            Nodes = [.. Enumerable.Range(1, 3).Select(i => new Node { Name = $"n{i}", Priority = 100 - i, Roles = [NodeRole.Director] })],
+            Groups = [new() { Name = "web", Resources = [SimulatedHosts.Program("app", startMs: 500)] }],
+        };
+
+        private readonly SimulatedPortal _portal;
+
+        public Site()
+        {
+            _portal = new(Cluster, Topology, new Prng(1), Mutant.None);
+            Cluster.Listener = _portal.Record;
+            Cluster.PowerOnAll();
+            Cluster.Run(TimeSpan.FromSeconds(15));
+            Assert.Null(_portal.Act(_portal.Prepare(Move with { Target = "n2" })!));
+        }
+
+        public Cluster Cluster { get; } = new(Topology, 1, null, paths: 1);
+
+        public void MoveBack(bool startFails, Action atStep)
+        {
+            Cluster.Troubles.FailStart("n1", "app", startFails);
+            _portal.Driver.AtStep = atStep;
+
+            var error = FollowWithAnyPortal();
+            Cluster.Run(TimeSpan.FromSeconds(20));
+
+            Assert.StartsWith(startFails ? "web failed to start on n1" : "done", error ?? "done", StringComparison.Ordinal);
+            Assert.Equal([startFails ? "n2" : "n1"], Cluster.Owners("web"));
+            Assert.Null(ClusterView.Of(_portal.Status()).Group("web")!.PinnedTo);
+        }
+
+        private string? FollowWithAnyPortal()
+        {
+            var context = StoredJson.Write(ActionOrigin.Of(Move, _portal.Status()));
+            var plan = _portal.Prepare(Move)!;
+            var operation = _portal.Add(Move.Kind, plan.Subject, Move);
+            try
+            {
+                return _portal.Act(plan);
+            }
+            catch (OperationCanceledException)
+            {
+                return _portal.Follow(StoredJson.Read<ActionOrigin>(context).TryPlanAgain(_portal.Status(), operation)!);
+            }
+        }
+    }
+}
