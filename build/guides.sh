@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# "soak guides": follows each page of the manual that lists its hosts. build/guide is the runner.
+# "test guides": follows each page of the manual that lists its hosts. build/guide is the runner.
 
 install_for_guides() {
   install_packages "mmdebstrap|installs the hosts' Debian|have mmdebstrap" "e2fsprogs|makes their disks|have mke2fs" \
@@ -26,11 +26,19 @@ package_previous_release() {
   )
 }
 
-soak_guides() { # part of a page's path, options of "build/guide run"
+# A file's name must match whole, so that pair.md does not select web-pair.md.
+guides_matching() { # a file's name or path, or any other part of a path
+  local part=$1
+  [[ $part != *.md ]] || part=/${part#./}
+  grep -rlx --include='*.md' '<!-- lab' ./README.md ./docs | grep -F -- "$part" | cut -c3- | sort
+}
+
+test_guides() { # part of a page's path, options of "build/guide run"
   local page runnable broken=()
   is_root || fail "The guides' lab needs root."
+  enter_peer_layer
   cd "$root" || exit
-  mapfile -t runnable < <(grep -rlx --include='*.md' '<!-- lab' README.md docs | grep -F -- "${1:-}" | sort)
+  mapfile -t runnable < <(guides_matching "${1:-}")
   [ ${#runnable[@]} -gt 0 ] || fail "No guide that runs has \"${1:-}\" in its path."
   install_for_guides
   [[ " $* " == *" --packages "* ]] || (package --arch "$host_arch")
@@ -39,5 +47,7 @@ soak_guides() { # part of a page's path, options of "build/guide run"
     step "$page"
     build/guide run "$page" "${@:2}" </dev/null || broken+=("$page")
   done
-  [ ${#broken[@]} = 0 ] || fail "These guides do not work as written: ${broken[*]}"
+  [ ${#broken[@]} = 0 ] || say "These guides do not work as written: ${broken[*]}"
+  say "$((${#runnable[@]} - ${#broken[@]})) passed, ${#broken[@]} failed"
+  [ ${#broken[@]} = 0 ]
 }

@@ -134,6 +134,6 @@ lab_tests() { # folder for the trx file, filter
   lab -t 1800 -o "$1" -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" "ROUTING_DAEMONS=${ROUTING_DAEMONS:-}" dotnet vstest \
     tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll \
     tests/Agent.Linux.Tests/bin/Release/net10.0/ClusterPortal.Agent.Linux.Tests.dll \
-    "--TestCaseFilter:(FullyQualifiedName~Lab.Tests|FullyQualifiedName~LinuxIpvs|FullyQualifiedName~OnVlan)&$2&Proof!=long" \
+    "--TestCaseFilter:(FullyQualifiedName~Lab.Tests|FullyQualifiedName~LinuxIpvs|FullyQualifiedName~OnVlan)&$2" \
     '--Blame:CollectHangDump;HangDumpType=None;TestTimeout=10m' --logger:trx '--logger:console;verbosity=normal' --ResultsDirectory:/out
 }

@@ -8,15 +8,21 @@ export PORTAL_FULL_SUITE=1
 # The output of each appears whole: several run at a time. The caller's array "around" has words to put before the command.
 run_project() {
   local results=$1 project=$2 name=$2${suite:++$suite} began status=0; shift 2
-  # Ends the run and names the test when none has ended for this long. Soak tests and the journey may take longer.
-  [[ ${suite:-} =~ soak|journey ]] || set -- --blame-hang-timeout 10m --blame-hang-dump-type none "$@"
+  local limit=40m
+  case ${suite:-} in
+    soak) limit=24h ;;
+    selected) limit=24h; set -- --logger 'console;verbosity=detailed' "$@" ;; # with what the tests print
+    journey) ;;
+    *) set -- --blame-hang-timeout 10m --blame-hang-dump-type none "$@" ;; # names the test when none has ended for this long
+  esac
   began=$(now)
-  timeout --kill-after=10 2400 "${around[@]}" \
+  timeout --kill-after=10 "$limit" "${around[@]}" \
     dotnet test "tests/$project/bin/Release/net10.0/ClusterPortal.${project%.Tests}.Tests.dll" --nologo --results-directory "$results" \
     --logger "trx;LogFileName=$name.trx" "$@" </dev/null >"$results/$name.log" 2>&1 || status=$?
   say "--- $project, $(($(now) - began)) s"
   grep -v -e '^Test run for ' -e '^A total of ' -e '^VSTest version' -e '^Starting test execution' -e '^Results File' -e '^$' \
-    -e 'All tests finished running' "$results/$name.log" | tail -n 400 || true
+    -e 'All tests finished running' -e '^\[xUnit.net .*\(Adapter\|Discover\|Starting:\|Finished:\)' \
+    "$results/$name.log" | tail -n 400 || true
   grep -so 'Simulated: [^<]*' "$results/$name.trx" || true # how many histories ran
   ran_to_end "$status" "$results/$name.log" "$results/$name.trx" || touch "$results/$name.crashed"
 }

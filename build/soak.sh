@@ -5,36 +5,23 @@ soak_usage() {
   cat <<'TEXT'
 usage: ./portal soak VERB
 
-The verbs with real agents, peers or guests need root.
+The verbs with real agents, peers or guests need root. "./portal test NAME" runs all other long tests.
 
-  tests [NAME]      run the tests that take too long for CI, or those of one project
   simulate [RUNS [CORES]]
                     simulate many runs, resuming where the last soak ended (default: 100000 on all cores)
   pacemaker [CLUSTERS]
                     compare imported Pacemaker clusters with crm_simulate (default: 1000)
-  keepalived [PAIRS [SEED]]
-                    put keepalived and agents through the same faults, and compare who holds each VIP (default: 8)
   machines [MINUTES [SCENE...]]
                     inject faults into real agents in network namespaces (default: 60 minutes);
                     scenes: faults, hosts (firewall, links, addresses, routes, MAC, conditions), serial, jitter, busy
-  guides [NAME [--record]]
-                    follow the manual's guides as written, and check or record the output that they show
-  guests [FILTER]   run the tests in booted guests: packages, systemd, networks, cut-over, services (FILTER: part of a test's name)
   starts [COUNT [host|lab]]
                     start the released agent again and again on one CPU, here and in the lab (default: 200 in each)
-  clients [FILTER]  keep TCP, persistent and UDP clients through real IPVS while servers die and directors fail over and back
-  mutants           check that random runs, not only scenarios, catch the mutants of the core
-  changes [STEPS [SEED]]
-                    make random edits, typos and actions with real agents and the CLI, and fail on a gap that no plan announced
-  truth [N [SEED]]  compare the status with a client under N faults and N harmless changes (default: 100);
-                    TRUTH_ONLY=TEXT draws only where "site: draw" contains the text
-  routed            run the tests of routed VIPs with Debian 13's BIRD 3 and FRR 10; "soak tests" ends with this
+  routed            run the tests of routed VIPs with Debian 13's BIRD 3 and FRR 10; "test soak" ends with this
   databases [AGENT [FAULTS [SEED]]]
                     write to replicated databases during seeded faults (default: all agents)
   postgresql [OPTION...]
                     follow the PostgreSQL guide with versions 13 and 18, in both layouts of the settings
   compose           run the commands of docker-compose.yml with Docker, in a guest
-  rollouts          kill the portal at each step of a staged rollout, with real agents
   fuzz [MINUTES]    fuzz the importers with AFL++ (default: 10 minutes)
 TEXT
 }
@@ -43,77 +30,31 @@ soak() {
   local kind=${1:-help}
   [ $# -eq 0 ] || shift
   case $kind in
-    help | -h | --help | simulate | mutants) ;;
-    tests | changes | routed | rollouts) prepare_machine ;;
-    *) enter_peer_layer ;;
+    routed) prepare_machine ;;
+    pacemaker | machines | starts | fuzz | databases | postgresql | compose) enter_peer_layer ;;
   esac
   case $kind in
     help | -h | --help) soak_usage ;;
     simulate) soak_simulate "$@" ;;
     pacemaker) soak_pacemaker "$@" ;;
-    keepalived) soak_keepalived "$@" ;;
     machines) soak_machines "$@" ;;
-    guides) soak_guides "$@" ;;
-    guests) soak_guests "$@" ;;
-    clients) soak_clients "$@" ;;
     starts) soak_starts "$@" ;;
-    tests) soak_tests "$@" ;;
     fuzz) soak_fuzz "$@" ;;
-    changes) soak_changes "$@" ;;
-    truth) soak_truth "$@" ;;
     databases) soak_databases "$@" ;;
     postgresql) soak_postgresql "$@" ;;
     compose) soak_compose ;;
     routed) soak_routed ;;
-    rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
-    mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
-    *) soak_usage >&2; fail "There is no verb \"soak $kind\"." ;;
+    *) soak_alias "$kind" "$@" ;;
   esac
-}
-
-# The tests that take too long for CI.
-soak_tests() { # project
-  local suite=soak
-  install_packages "awscli|runs the AWS script against a mock|test -x /usr/bin/aws" "hcloud-cli|the same for Hetzner|have hcloud"
-  install_packages "frr|announces routed VIPs|test -x /usr/lib/frr/bgpd" \
-    "conntrackd|carries a gateway's connections over a move|test -x /usr/sbin/conntrackd" \
-    "frr-pythontools|reloads FRR|test -x /usr/lib/frr/frr-reload.py"
-  if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then
-    publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT
-    publish_old_agent 0e4fe492 CLUSTERPORTAL_FOURTH_AGENT
-  fi
-  run_suite "$@"
-  [ $# -gt 0 ] || soak_routed
 }
 
 # The tests of routed VIPs, of every suite, with the newer generation of daemons on the nodes.
 soak_routed() {
   check_sdk
   prepare_newer_daemons
-  publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT
   ROUTING_DAEMONS=$newer_daemons test_verb Agent.Host Tests.Bgp.
   ROUTING_DAEMONS=$newer_daemons test_verb Lab ActiveActiveTests
   ROUTING_DAEMONS=$newer_daemons test_verb Lab RoutedDirectorTests
-}
-
-# Random changes with real agents and the real CLI, under client traffic.
-soak_changes() { # steps, seed
-  [[ ${1:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a number of steps."
-  [[ ${2:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$2\" is not a seed."
-  check_sdk
-  cd "$root"
-  build_tests Server.Tests
-  CHANGE_STEPS=${1:-200} CHANGE_SEED=${2:-1} dotnet test tests/Server.Tests -c Release --no-build --nologo --filter RealChangeSoak \
-    --logger 'console;verbosity=detailed' </dev/null
-}
-
-# TCP, persistent and UDP clients through real IPVS while servers leave and directors change.
-soak_clients() { # filter
-  check_sdk
-  compile tests/Lab
-  lab -t 1800 -m 3072 -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" \
-    dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
-    "--TestCaseFilter:FullyQualifiedName~ExistingClient${1:+&FullyQualifiedName~$1}" '--logger:console;verbosity=detailed'
 }
 
 # Placement and start order of imported clusters, against Pacemaker's own scheduler.
@@ -123,34 +64,6 @@ soak_pacemaker() {
   check_sdk
   install_packages "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate"
   simulate --pacemaker "1..$clusters" </dev/null
-}
-
-# Who holds the VIPs of imported pairs under faults, against keepalived itself.
-soak_keepalived() { # pairs, first seed
-  [[ ${1:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a number of pairs."
-  [[ ${2:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$2\" is not a seed."
-  is_root || fail "Network namespaces of several hosts need root."
-  check_sdk
-  install_packages "keepalived|the original to compare with|have keepalived"
-  cd "$root"
-  publish_agent
-  build_tests Agent.Host.Tests
-  KEEPALIVED_PAIRS=${1:-8} KEEPALIVED_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
-    --filter KeepalivedBehaviourTests --logger 'console;verbosity=detailed' </dev/null
-}
-
-# Faults and harmless changes, with real agents. A client decides whether the status was true.
-soak_truth() { # draws of each kind, seed
-  [[ ${1:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a number of draws."
-  [[ ${2:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$2\" is not a seed."
-  is_root || fail "Network namespaces of several hosts need root."
-  check_sdk
-  install_packages "nftables|drops packets|have nft" "haproxy|the service behind the VIP|have haproxy" "curl|checks it|have curl"
-  cd "$root"
-  publish_agent
-  build_tests Agent.Host.Tests
-  TRUTH_DRAWS=${1:-100} TRUTH_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
-    --filter TruthTests --logger 'console;verbosity=detailed' </dev/null
 }
 
 # Feeds the importers and exporters with files that AFL++ mutates, guided by coverage. Later runs go on from the inputs found so far.
@@ -172,42 +85,6 @@ soak_fuzz() { # minutes
   grep -E '^(execs_done|edges_found|corpus_count) ' "$folder/found/default/fuzzer_stats"
   findings=$(find "$folder/found/default/crashes" "$folder/found/default/hangs" -name 'id:*')
   [ -z "$findings" ] || fail "These inputs crash or hang; \"dotnet $built/ClusterPortal.Fuzz.dll replay FILE\" shows why: $findings"
-}
-
-# The tests in guests that boot systemd.
-soak_guests() { # filter
-  cd "$root"
-  install_for_guides
-  install_packages "nftables|cuts DRBD's link|have nft" "busybox|counts a VIP's owners|have busybox"
-  if [[ ${1:-} =~ ^(Database|WebPair|VirtualMachine|Services) ]]; then
-    (package --arch x64 agent)
-    publish_agent
-  elif [[ ${1:-} == Standalone* ]]; then
-    (package --arch x64 agent ansible)
-    build_programs
-  else
-    (package --arch arm64 agent)
-    prepare_guests
-    publish_old_agent 2fee6c7 CLUSTERPORTAL_FIRST_AGENT
-  fi
-  build_tests Machines.Tests
-  dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter "Proof!=bench${1:+&FullyQualifiedName~$1}" \
-    --logger 'console;verbosity=detailed' </dev/null
-}
-
-# The agent of an earlier release, built from the repository's history: with NativeAOT since 0.2.0.
-publish_old_agent() { # commit, variable for its path
-  local folder=$release/$1
-  export "$2=$folder/clusterportal-agent"
-  [ ! -e "$folder/clusterportal-agent" ] || return 0
-  step "Building the agent of $1"
-  (
-    source=$(mktemp -d)
-    trap 'rm -rf "$source"' EXIT
-    git -C "$root" archive "$1" | tar -x -C "$source" || fail "This needs the commit $1: use a full clone."
-    dotnet publish "$source/Agent/Host" -c Release -nologo -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet \
-      -p:RunAnalyzers=false -p:Native=true -p:CppCompilerAndLinker=gcc </dev/null
-  )
 }
 
 # Random histories of five simulated minutes, each from its seed. The ledger has what each commit of the simulated code has done: the same command goes on where the last

@@ -3,21 +3,25 @@
 
 test_usage() {
   cat <<'TEXT'
-usage: ./portal test [extended | all] [NAME [FILTER]]
+usage: ./portal test [extended | all | soak] [PROJECT] [NAME]
 
   ./portal test                   the standard suite: every layer, as any user, with the packages of "up"
-  ./portal test extended          the other tests, with analyzers, linters, peers, a browser and the released programs (root)
-  ./portal test all               both suites in one pass (root)
+  ./portal test NAME              the tests, in any project and suite, whose namespace, class or method contains NAME
+  ./portal test PROJECT [NAME]    one project; "extended", "all" or "soak" before it selects its suite
+  ./portal test PAGE.md [OPTION]  follow one guide of the manual; "guides" follows all; see build/guide run --help (root)
+  ./portal test extended          the other tests of CI, with analyzers, linters, peers, a browser and the released programs (root)
+  ./portal test all               the standard and the extended suite in one pass (root)
+  ./portal test soak              the tests that take too long for CI (root)
   ./portal test journey [COMMIT]  the README's commands, as an ordinary user on a minimal Debian (root)
-  ./portal test NAME              one project; "extended" or "all" before NAME selects its suite
-  ./portal test NAME FILTER       the tests of that project, in any suite, whose full name contains FILTER
 
-With PORTAL_ALLOW_SKIPS=1, a test that this machine cannot run does not fail the command.
+  PORTAL_SEED=N         other random cases
+  PORTAL_RUNS=N         how many faults, changes or clusters a random test draws
+  PORTAL_EXHAUSTIVE=1   every case, where a test takes a sample
+  PORTAL_ALLOW_SKIPS=1  a test that this machine cannot run does not fail the command
+
 TEXT
   say "Projects: $(test_projects | sed 's/\.Tests$//' | paste -sd' ')"
 }
-
-test_projects() { (cd "$root/tests" && printf '%s\n' *.Tests Lab); }
 
 # These only compute, so they can share the cores with a compiler.
 computing=(Shared.Tests Agent.Core.Tests Client.Tests)
@@ -31,10 +35,27 @@ test_verb() {
   case ${1:-} in
     -h | --help | help) test_usage; return ;;
     journey) test_journey "${@:2}"; return ;;
+    prepare) build_beside_installation; return ;; # started by .ci/run, not by people
     precompile) precompile; return ;; # started by .ci/run, not by people
-    extended | all) suite=$1; shift ;;
+    guides) test_guides '' "${@:2}"; return ;;
+    *.md) test_guides "$@"; return ;;
+    extended | all | soak) suite=$1; shift ;;
   esac
+  [[ ${PORTAL_RUNS:-1} =~ ^[1-9][0-9]{0,5}$ ]] || fail "\"$PORTAL_RUNS\" is not a number of runs."
+  [[ ${PORTAL_SEED:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$PORTAL_SEED\" is not a seed."
   run_suite "$@"
+  if [ "$suite" = soak ] && [ $# -eq 0 ]; then soak_routed; fi
+}
+
+# dpkg uses one core, and often waits for the disk.
+build_beside_installation() {
+  local suite=extended whole=1 installation
+  cd "$root"
+  check_sdk
+  { ! have apt-get || fill_peer_cache; } &
+  installation=$!
+  (build_suite) || { wait "$installation"; exit 1; }
+  wait "$installation"
 }
 
 # Compiles the native programs with the CPU time that nothing else wants. It needs a session of its own: Linux shares the
@@ -50,11 +71,9 @@ precompile() {
 
 # Runs the caller's suite; filter_of says which tests are in it.
 run_suite() { # project, filter
-  local projects only=${2:-} results status=0 whole=$(($# == 0))
+  local projects sources=() only='' results status=0 whole=$(($# == 0))
   [ $# -le 2 ] || { test_usage >&2; fail "Too many arguments."; }
-  mapfile -t projects < <(test_projects | if [ $# -gt 0 ]; then grep -ixF -e "${1%/}" -e "$1.Tests"; else cat; fi)
-  [ ${#projects[@]} -gt 0 ] || { test_usage >&2; fail "There is no test project \"$1\"."; }
-  [ $# -lt 2 ] || suite=selected
+  select_tests "$@"
   if ((!whole)) && [ "$suite" = standard ] && ! has_suite "${projects[0]}"; then suite=all; fi
   export DOTNET_CLI_UI_LANGUAGE=en # the output of the tests is read
   # Builds and tests start hundreds of short .NET processes. Profiling, early recompilation and spinning only cost them CPU time.
@@ -76,7 +95,7 @@ run_suite() { # project, filter
     if is_chosen "$guests"; then stage_of "$results" "packages and guests" run_guests; fi
     stage_of "$results" "retries" again "$results"
   fi
-  print_stages "$results"
+  [ "$suite" = selected ] || print_stages "$results"
   if ((whole)) && [ "$suite" = standard ]; then describe_full_suite; fi
   sum_results "$results" || status=1
   keep_results "$results" last
@@ -92,11 +111,19 @@ more faults with real agents, and comparisons with keepalived, ldirectord and Pa
 TEXT
 }
 
-only_computes() { ((!whole)) && [[ " ${computing[*]} " == *" ${projects[0]} "* ]]; }
+only_computes() { [ ${#projects[@]} -eq 1 ] && [[ " ${computing[*]} " == *" ${projects[0]} "* ]]; }
+
+needs_peers() {
+  case $suite in
+    standard) false ;;
+    selected) is_root && has_namespaces && ! selection_is_standard ;;
+  esac
+}
 
 prepare_suite() {
-  if [ "$suite" != standard ] && { [ "$suite" != selected ] || { is_root && has_namespaces; }; }; then
+  if needs_peers; then
     prepare_machine
+    if [[ $suite =~ soak|selected ]]; then prepare_selection; fi
   elif ! only_computes; then
     install_for_up
     # Such a host can still run all other tests.
@@ -115,8 +142,9 @@ prepare_machine() {
 }
 
 build_suite() {
+  local project
   if ((!whole)); then
-    build_tests "${projects[0]}"
+    for project in "${projects[@]}"; do build_tests "$project"; done
     ! is_chosen Lab || build_tests Agent.Linux.Tests
   elif [ "$suite" = standard ]; then
     step "Building the programs and their tests"
@@ -143,7 +171,16 @@ static_checks() {
   shellcheck build/empty-demo build/machines/{boot,qemu-root,client,arm64-init} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
   check_collection
+  check_workflows
   dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build
+}
+
+# Debian has no actionlint.
+check_workflows() {
+  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal/actionlint
+  have micromamba || { say "Without micromamba, the workflows in .github are not checked."; return; }
+  [ -x "$prefix/bin/actionlint" ] || twice timeout 300 micromamba create -y -q -p "$prefix" -c conda-forge --no-deps actionlint=1.7.12
+  "$prefix/bin/actionlint" .github/workflows/*.yml
 }
 
 # A registry may fail to answer once.
@@ -221,7 +258,7 @@ run_computing() {
 # It starts in a fraction of the time. Several agents that compile themselves would stall the lab's single processor.
 needs_released_agent() {
   case $suite in
-    selected) is_chosen Lab ;;
+    selected) is_chosen Lab || { is_root && selection_mentions 'AgentProgram\.Released|Setting\("PORTAL_RUNS'; } ;;
     *) is_chosen Lab || is_chosen EndToEnd.Tests || is_chosen Agent.Host.Tests ;;
   esac
 }
@@ -252,14 +289,16 @@ run_guests() {
 }
 
 prepare_guests() {
-  local image
+  install_for_guides
   install_for_repository
   install_packages "dnf|reads the signed repository|have dnf"
-  machines build &
-  image=$!
-  (package --arch x64)
-  build_programs
-  wait "$image"
+  if selection_mentions 'class Arm64Tests'; then (package --arch arm64 agent); fi
+  if selection_mentions 'class (Package|Repository|Playbook|Arm64|StandaloneRole)Tests'; then
+    (package --arch x64)
+    build_programs
+  else
+    (package --arch x64 agent)
+  fi
   publish_agent
 }
 
@@ -269,7 +308,7 @@ filter_of() { # project
     standard) say 'Suite!=extended&Suite!=soak' ;;
     extended) say '(Suite=extended|Suite=both)&Suite!=soak' ;;
     all) say 'Suite!=soak&Suite!=journey' ;;
-    selected) say "FullyQualifiedName~$only&Suite!=journey" ;;
+    selected) say "FullyQualifiedName~$only&Suite!=journey&Proof!=bench" ;;
     *) say "Suite=$suite" ;;
   esac
 }
@@ -286,7 +325,9 @@ run_lane() { # projects; it leaves out those that are not chosen
       Agent.Host.Tests | Agent.Linux.Tests) if ! in_peer_layer && has_namespaces; then around=("${as_namespace_root[@]}"); fi ;;
     esac
     case $project in
-      Lab) run_lab "$results" "$filter" ;;
+      Lab)
+        [ "$suite" = selected ] || filter+='&Proof!=long'
+        run_lab "$results" "$filter" ;;
       Agent.Core.Tests) # a short run ends before those settings pay off
         [ "$suite" = standard ] || tuning=(simulating)
         "${tuning[@]}" run_project "$results" "$project" --filter "$filter" ;;

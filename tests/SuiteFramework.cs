@@ -18,7 +18,7 @@ internal sealed class SuiteFramework(IMessageSink diagnostics) : XunitTestFramew
     private static string? SkipReason(IXunitTestCase test) =>
         test.SkipReason is { Length: > 0 } own ? own
         : !IsPrepared && Traits(test, "Suite").Find(suite => suite != "both") is { } suite
-            ? $"is in the {suite} suite: run ./portal test PROJECT FILTER as root, or set PORTAL_FULL_SUITE=1 to try it here"
+            ? $"is in the {suite} suite: run ./portal test NAME as root, or set PORTAL_FULL_SUITE=1 to try it here"
         : Traits(test, "Needs").Contains("PostgreSQL") && !HasPostgres() ? "needs PostgreSQL, which ./portal test installs"
         : Traits(test, "Needs").Contains("/run") && !Environment.IsPrivilegedProcess
             ? "writes to /run, so it needs root or the user namespace of ./portal test"

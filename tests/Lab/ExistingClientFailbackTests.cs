@@ -22,7 +22,7 @@ public sealed class ExistingClientFailbackTests : IAsyncLifetime
     [Fact]
     public void A_late_director_that_serves_gets_idle_connections_and_persistent_clients() => AssertMove("persistence");
 
-    /// <summary>Run by <c>./portal soak clients</c>.</summary>
+    /// <summary>Run by <c>./portal test ExistingClient</c>.</summary>
     [Theory]
     [InlineData("many")]
     [InlineData("tunnel")]

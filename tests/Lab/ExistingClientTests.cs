@@ -36,7 +36,7 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
     [Fact]
     public void A_udp_flow_leaves_a_failed_quiescent_server() => AssertFlowLeaves("quiescent", mark: false);
 
-    /// <summary>Run by <c>./portal soak clients</c>.</summary>
+    /// <summary>Run by <c>./portal test ExistingClient</c>.</summary>
     [Theory]
     [InlineData("failed", false)]
     [InlineData("drained", false)]

@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Core.Tests.Databases;
 public sealed class LedgerTests
 {
     private static readonly int Seeds =
-        int.TryParse(Environment.GetEnvironmentVariable("LEDGER_SEEDS"), null, out var seeds) ? seeds : 200;
+        int.TryParse(Environment.GetEnvironmentVariable("PORTAL_RUNS"), null, out var seeds) ? seeds : 200;
 
     private readonly ReplicatedLog _log = new(3);
 

@@ -19,7 +19,7 @@ public sealed partial class FaultTests
     private static readonly string Table = Path.Combine(Root, "tests/Agent.Core.Tests/Faults/README.md");
 
     /// <summary>The search for a history takes minutes, so by default it is done only for a fault that no scenario catches.</summary>
-    private static readonly bool AllSeeds = Environment.GetEnvironmentVariable("ALL_FAULT_SEEDS") == "1";
+    private static readonly bool AllSeeds = Simulation.Exhaustive.Wanted;
 
     [Fact]
     [Trait("Suite", "extended")]

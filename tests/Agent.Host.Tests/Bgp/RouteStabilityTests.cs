@@ -112,7 +112,7 @@ public sealed class RouteStabilityTests
     {
         const string Copy = "2001:db8:100::80";
         var previous = Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT");
-        Assert.True(previous is not null, "Run this with ./portal soak tests Agent.Host.");
+        Assert.True(previous is not null, "Run this with ./portal test NAME.");
         using var cluster = new RoutedCluster(daemon) { Printer = previous };
         var (inner, program) = (cluster.Wrapper, cluster.PathOf("agent"));
         Tool.Run("install", previous, program);

@@ -21,7 +21,7 @@ public sealed class KeepalivedBehaviourTests(ITestOutputHelper output)
     [RootFact]
     public async Task Every_difference_has_its_own_warning()
     {
-        var seeds = new ConcurrentQueue<int>(Enumerable.Range(Setting("KEEPALIVED_SEED", 1), Setting("KEEPALIVED_PAIRS", 8)));
+        var seeds = new ConcurrentQueue<int>(Enumerable.Range(Setting("PORTAL_SEED", 1), Setting("PORTAL_RUNS", 8)));
         var results = new ConcurrentBag<(string Verdict, int Steps)>();
         await Task.WhenAll(Enumerable.Range(0, Setting("KEEPALIVED_AT_ONCE", AgentProgram.Released is null ? 4 : 16))
             .Select(_ => Task.Factory.StartNew(Work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));

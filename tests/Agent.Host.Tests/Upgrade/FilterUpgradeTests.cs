@@ -20,7 +20,7 @@ public sealed class FilterUpgradeTests : IDisposable
     public void An_owner_upgrades_and_rolls_back_without_a_lost_packet_and_falls_silent_when_it_hangs()
     {
         var (previous, current) = (Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT"), AgentProgram.Released);
-        Assert.True(previous is not null && current is not null, "Run this with ./portal soak tests Agent.Host.");
+        Assert.True(previous is not null && current is not null, "Run this with ./portal test NAME.");
         foreach (var host in _cluster.Network.Hosts)
             Install(host, previous);
         // The hosts share their files, so each one's program is named after the end of its MAC address.

@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
-/// <summary>Agents of 0.3.0, which <c>./portal soak tests</c> builds from the repository's history, beside today's.</summary>
+/// <summary>Agents of 0.3.0, which <c>./portal test</c> builds from the repository's history, beside today's.</summary>
 [Trait("Suite", "soak")]
 [Trait("Proves", "safety")]
 public sealed class RollingUpgradeTests : IDisposable
@@ -14,7 +14,7 @@ public sealed class RollingUpgradeTests : IDisposable
     public void Each_node_upgrades_in_place_and_the_mixed_cluster_fails_over_both_ways()
     {
         var previous = Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT");
-        Assert.True(previous is not null && AgentProgram.Released is not null, "Run this with ./portal soak tests Agent.Host.");
+        Assert.True(previous is not null && AgentProgram.Released is not null, "Run this with ./portal test NAME.");
         foreach (var host in _cluster.Network.Hosts)
             Install(host, previous);
         // The hosts share their files, so each one's service and program are named after its MAC address.

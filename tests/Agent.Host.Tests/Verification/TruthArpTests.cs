@@ -53,13 +53,13 @@ public sealed class TruthArpTests(ITestOutputHelper output)
     }
 
     /// <summary>The switch's kernel counts the packets of each port by the second in which they come, however busy the test is.</summary>
-    private static List<int>[] PerSecond(TestNetwork network, int after, int seconds)
+    private static List<int>[] PerSecond(TestNetwork network, int after, int seconds, string firstRule = "")
     {
         var (first, waiting) = (DateTimeOffset.UtcNow.ToUnixTimeSeconds() + after, Stopwatch.StartNew());
         var rules = network.Hosts.SelectMany(host => Enumerable.Range(0, seconds).Select(second =>
             $"iifname n{host}e0 meta time >= {first + second} meta time < {first + second + 1} counter"));
         Tool.Feed("table bridge count { chain c { type filter hook prerouting priority 0; ether type != arp accept\n"
-            + string.Join('\n', rules) + "\n}\n}\n", "ip", "netns", "exec", network.Switch, "nft", "-f", "-");
+            + string.Join('\n', rules.Prepend(firstRule)) + "\n}\n}\n", "ip", "netns", "exec", network.Switch, "nft", "-f", "-");
         Wait.Until(() => waiting.Elapsed.TotalSeconds > after + seconds);
         return [.. Tool.InNamespace(network.Switch, "nft list table bridge count").Split("counter packets ").Skip(1)
             .Select(rest => int.Parse(rest.Split(' ')[0], CultureInfo.InvariantCulture)).Chunk(seconds).Select(counts => counts.ToList())];
@@ -73,14 +73,16 @@ public sealed class TruthArpTests(ITestOutputHelper output)
         var addresses = Enumerable.Range(0, vips)
             .Select(i => new IpResource { Name = $"ip{i}", Address = $"10.89.{1 + (i / 250)}.{1 + (i % 250)}", PrefixLength = 16 });
         cluster.StartAll(example with { Groups = [example.Groups[0] with { Resources = [.. addresses] }] });
-        Wait.Until(() => Status().Contains(" Healthy", StringComparison.Ordinal), Status, pauseMs: 500);
+        Wait.Until(() => Status().Contains(" Healthy.", StringComparison.Ordinal), Status, pauseMs: 500);
 
-        // The announcements of the first 35 s are not part of a calm cluster. The first tests of 1,000 VIPs take longer, and count.
-        var sent = PerSecond(cluster.Network, after: 38, seconds: 70);
+        // For 35 s after a start, the owner repeats its gratuitous ARP for spanning tree. Every other packet of that time counts.
+        const string Vips = "10.89.1.0-10.89.4.255";
+        var repeats = $"meta time < {DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 38} arp saddr ip {Vips} arp daddr ip {Vips} accept";
+        var sent = PerSecond(cluster.Network, after: 15, seconds: 93, firstRule: repeats);
         foreach (var (node, counts) in example.Nodes.Zip(sent))
             output.WriteLine($"{vips} VIPs, {node.Name}: mean {counts.Average():0.0}, peak {counts.Max()}: {string.Join(' ', counts)}");
         Assert.InRange(sent.Max(counts => counts.Max()), 1, 5);
-        Assert.Contains(" Healthy", Status(), StringComparison.Ordinal);
+        Assert.Contains(" Healthy.", Status(), StringComparison.Ordinal);
 
         string Status() => cluster.Ask(3, new ControlRequest("status") { AskPeers = true });
     }

@@ -3,11 +3,11 @@ using Xunit.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Verification;
 
-/// <summary>"./portal soak truth": the status claims no more than a client gets, and the nodes' tests harm no working site.</summary>
+/// <summary>The status claims no more than a client gets, and the nodes' tests harm no working site.</summary>
 [Trait("Suite", "extended")]
 public sealed class TruthTests(ITestOutputHelper output)
 {
-    /// <summary>Without TRUTH_DRAWS: changes that bite at once, and whose outcome does not depend on the machine's speed.</summary>
+    /// <summary>Without PORTAL_RUNS: changes that bite at once, and whose outcome does not depend on the machine's speed.</summary>
     private static readonly (string Site, string Draw)[] ShortRun =
     [
         ("floating-ip", "ping is dropped"),
@@ -21,7 +21,7 @@ public sealed class TruthTests(ITestOutputHelper output)
     [RootFact]
     public async Task The_status_follows_the_client_and_the_tests_do_no_harm()
     {
-        var (count, seed) = (Setting("TRUTH_DRAWS", 0), Setting("TRUTH_SEED", 1));
+        var (count, seed) = (Setting("PORTAL_RUNS", 0), Setting("PORTAL_SEED", 1));
         var random = new Random(seed);
         var plan = count > 0
             ? Deal(count, random, () => TruthFaults.All(Pick)).Concat(Deal(count, random, () => TruthHarmlessChanges.All(Pick)))

@@ -10,7 +10,7 @@ using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Changes;
 
-/// <summary>The simulator's administrator with the real CLI, portal and agents. CHANGE_STEPS and CHANGE_SEED choose the run.</summary>
+/// <summary>The simulator's administrator with the real CLI, portal and agents. PORTAL_RUNS and PORTAL_SEED choose the run.</summary>
 [Trait("Suite", "soak")]
 public sealed class RealChangeSoak(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
@@ -19,7 +19,7 @@ public sealed class RealChangeSoak(ITestOutputHelper output) : IAsyncLifetime, I
 
     private readonly CliUser _user = new();
     private readonly RealCluster _cluster = new();
-    private readonly Prng _random = new((ulong)Setting("CHANGE_SEED", 1));
+    private readonly Prng _random = new((ulong)Setting("PORTAL_SEED", 1));
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
     private RealTopologies _real = null!;
     private ClusterTopology _drawn = null!;
@@ -41,7 +41,7 @@ public sealed class RealChangeSoak(ITestOutputHelper output) : IAsyncLifetime, I
         await _user.OkAsync("login", _cluster.Address.Text, "--token-file", _cluster.TokenFile);
         (_real, _drawn) = (new(_cluster.Topology, _user.PathOf("")), new() { Name = "" });
         Edits edits = null!;
-        for (var step = 0; step < Setting("CHANGE_STEPS", 200); step++)
+        for (var step = 0; step < Setting("PORTAL_RUNS", 200); step++)
         {
             if (step % StepsPerCluster == 0)
                 await ApplyAsync(new("a new cluster", (edits = new(_random.Fork())).Cluster(nodes: 3)), isStaged: false);

@@ -7,7 +7,7 @@ namespace ClusterPortal.Server.Tests.Real;
 
 /// <summary>
 /// The portal is killed before each commit of a staged rollout, which is also after the one before. Real agents run the cluster, and a
-/// client asks for its VIP all the time. The extended suite runs one case; <c>./portal soak rollouts</c> runs all.
+/// client asks for its VIP all the time. The extended suite runs one case; <c>PORTAL_EXHAUSTIVE=1</c> runs all.
 /// </summary>
 [Trait("Suite", "soak")]
 public sealed class KilledRolloutTests(ITestOutputHelper output)
@@ -22,7 +22,7 @@ public sealed class KilledRolloutTests(ITestOutputHelper output)
     public Task A_rollout_ends_as_it_would_have_without_the_kills() => RealCluster.TellAsync(output, async cluster =>
     {
         await CancelledAsync(cluster);
-        if (Environment.GetEnvironmentVariable("ALL_ROLLOUT_STEPS") != "1")
+        if (Environment.GetEnvironmentVariable("PORTAL_EXHAUSTIVE") != "1")
             return;
         await HarmlessAsync(cluster);
         await HarmfulAsync(cluster);

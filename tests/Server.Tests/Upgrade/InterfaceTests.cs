@@ -98,7 +98,7 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     public sealed class SecondRelease(SecondBackup restored) : SinceSecond(restored);
 
     [Collection(nameof(ThirdBackup))]
-    [Trait("Suite", "soak")]
+    [Trait("Suite", "extended")]
     public sealed class ThirdRelease(ThirdBackup restored) : SinceSecond(restored);
 
     [Trait("Suite", "extended")]

@@ -1,0 +1,84 @@
+# shellcheck shell=bash
+# "test NAME": finds the tests that a name selects, and prepares what they need. It reads the source, so nothing else is built.
+
+test_projects() { (cd "$root/tests" && printf '%s\n' *.Tests Lab); }
+
+project_named() { test_projects | grep -ixF -e "${1%/}" -e "$1.Tests"; }
+
+# The test files that declare every part of a dotted name, in a namespace, a class or a method.
+sources_declaring() ( # name, projects
+  cd "$root/tests" || exit
+  [[ $1 =~ ^[A-Za-z0-9_.+]+$ ]] || return 0
+  files=$(grep -rlE --include='*.cs' --exclude-dir={bin,obj} '\[\w*(Fact|Theory)\b' "${@:2}" || true)
+  for part in ${1//[.+]/ }; do
+    files=$(xargs -r grep -liE "(^namespace|class|public (async )?(void|Task)) [A-Za-z0-9_.]*$part" <<<"$files" || true)
+  done
+  [ -z "$files" ] || say "$files"
+)
+
+# Sets the caller's projects. For a name that is no project, it also sets its suite, only (the name) and sources.
+select_tests() { # nothing, a project, a name, or a project and a name
+  mapfile -t projects < <(test_projects)
+  [ $# -gt 0 ] || return 0
+  if project_named "$1" >/dev/null; then
+    projects=("$(project_named "$1")")
+    only=${2:-}
+  else
+    [ $# -eq 1 ] || { test_usage >&2; fail "There is no test project \"$1\"."; }
+    only=$1
+    mapfile -t projects < <(sources_declaring "$only" "${projects[@]}" | cut -d/ -f1 | sort -u)
+    [ ${#projects[@]} -gt 0 ] || { test_usage >&2; fail "No project, test or guide has the name \"$1\"."; }
+  fi
+  [ -n "$only" ] || return 0
+  suite=selected
+  mapfile -t sources < <(sources_declaring "$only" "${projects[@]}")
+  # These tests of the kernel's calls run in the lab.
+  if is_chosen Agent.Linux.Tests && ! is_chosen Lab && selection_mentions 'class \w*(LinuxIpvs|OnVlan)'; then projects+=(Lab); fi
+}
+
+# Whether the source of a selected test matches. Without a list of sources, all of the chosen projects count.
+selection_mentions() ( # regular expression
+  cd "$root/tests" || exit
+  grep -rqP --include='*.cs' --exclude-dir={bin,obj} -e "$1" "${sources[@]:-${projects[@]}}"
+)
+
+selection_is_standard() {
+  local project
+  for project in "${projects[@]}"; do suite=standard has_suite "$project" || return 1; done
+  ! selection_mentions '"Suite", "(extended|soak)"|\[(?!Namespace)\w+(Fact|Theory)\b'
+}
+
+# The programs that only soak tests need, and that the cache of the peers therefore lacks.
+prepare_selection() {
+  if selection_mentions 'class CloudScriptTests'; then
+    install_packages "awscli|runs the AWS script against a mock|test -x /usr/bin/aws" "hcloud-cli|the same for Hetzner|have hcloud"
+  fi
+  if selection_mentions 'class ConntrackdTests'; then
+    install_packages "conntrackd|carries a gateway's connections over a move|test -x /usr/sbin/conntrackd"
+  fi
+  if selection_mentions '^namespace .*\.(Bgp|Lab)\b'; then
+    install_packages "frr-pythontools|reloads FRR|test -x /usr/lib/frr/frr-reload.py"
+  fi
+  provide_old_agent 2fee6c7 CLUSTERPORTAL_FIRST_AGENT
+  provide_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT
+  provide_old_agent 0e4fe492 CLUSTERPORTAL_FOURTH_AGENT
+}
+
+provide_old_agent() { # commit, variable for its path
+  if selection_mentions "$2"; then publish_old_agent "$@"; fi
+}
+
+# The agent of an earlier release, built from the repository's history: with NativeAOT since 0.2.0.
+publish_old_agent() { # commit, variable for its path
+  local folder=$release/$1
+  export "$2=$folder/clusterportal-agent"
+  [ ! -e "$folder/clusterportal-agent" ] || return 0
+  step "Building the agent of $1"
+  (
+    source=$(mktemp -d)
+    trap 'rm -rf "$source"' EXIT
+    git -C "$root" archive "$1" | tar -x -C "$source" || fail "This needs the commit $1: use a full clone."
+    dotnet publish "$source/Agent/Host" -c Release -nologo -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet \
+      -p:RunAnalyzers=false -p:Native=true -p:CppCompilerAndLinker=gcc </dev/null
+  )
+}
