@@ -9,11 +9,11 @@ project_named() { test_projects | grep -ixF -e "${1%/}" -e "$1.Tests"; }
 sources_declaring() ( # name, projects
   cd "$root/tests" || exit
   [[ $1 =~ ^[A-Za-z0-9_.+]+$ ]] || return 0
-  files=$(grep -rlE --include='*.cs' --exclude-dir={bin,obj} '\[\w*(Fact|Theory)\b' "${@:2}" || true)
+  candidates=$(grep -rlE --include='*.cs' --exclude-dir={bin,obj} '\[\w*(Fact|Theory)\b' "${@:2}" || true)
   for part in ${1//[.+]/ }; do
-    files=$(xargs -r grep -liE "(^namespace|class|public (async )?(void|Task)) [A-Za-z0-9_.]*$part" <<<"$files" || true)
+    candidates=$(xargs -r grep -liE "(^namespace|class|public (async )?(void|Task)) [A-Za-z0-9_.]*$part" <<<"$candidates" || true)
   done
-  [ -z "$files" ] || say "$files"
+  [ -z "$candidates" ] || say "$candidates"
 )
 
 # Sets the caller's projects. For a name that is no project, it also sets its suite, only (the name) and sources.
