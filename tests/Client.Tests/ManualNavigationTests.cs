@@ -52,6 +52,7 @@ public sealed class ManualNavigationTests : Circuit
     [InlineData("guides/drbd#set-it-up", "guides/drbd#set-it-up")]
     [InlineData("guides/drbd#test-a-failover", "guides/drbd#rehearse-a-failover")]
     [InlineData("guides/lvs#nat", "guides/lvs-nat#lvs-with-nat")]
+    [InlineData("guides/floating-ip#a-floating-ip", "guides/floating-ip#vip-tasks")]
     [InlineData("events#path-down", "events#path-down")]
     [InlineData("events#nothing", "events#nothing")]
     public void A_released_link_leads_to_where_its_text_is_now(string link, string target)

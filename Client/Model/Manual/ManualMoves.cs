@@ -18,6 +18,8 @@ public static class ManualMoves
             "remove" => "uninstall",
             "by-symptom" => "other-symptoms",
             "a-vip-for-haproxy" => "an-haproxy-pair-without-a-portal",
+            "a-floating-ip" => "vip-tasks",
+            "split-brain-the-nodes-do-not-hear-each-other" => "split-brain-both-nodes-have-the-vip",
             "nat" => "lvs-with-nat",
             "tunnelling-tun" => "lvs-with-tunnels",
             "test-a-failover" => "rehearse-a-failover",

@@ -31,6 +31,7 @@ public sealed partial class GuideTests
     [Theory]
     [InlineData("README.md", "README.zh-Hans.md")]
     [InlineData("docs/tutorial.md", "docs/zh-Hans/tutorial.md")]
+    [InlineData("docs/guides/floating-ip.md", "docs/zh-Hans/guides/floating-ip.md")]
     public void A_translation_has_the_same_commands_and_output(string original, string translation) =>
         Assert.Equal(Steps(original), Steps(translation));
 
