@@ -13,8 +13,13 @@ public sealed partial class ReferenceTests
 
     [Theory]
     [MemberData(nameof(Pages))]
-    public void The_generated_regions_are_current(string page) =>
-        AssertCurrent(page, Region().Replace(new ManualPage(page).Text, region => $"\n{Generate(Words(region))}\n"));
+    public void The_generated_regions_are_current(string page)
+    {
+        // Generating inside Replace would count against the pattern's timeout.
+        var text = new ManualPage(page).Text;
+        var generated = Region().Matches(text).ToDictionary(region => region.Index, region => Generate(Words(region)));
+        AssertCurrent(page, Region().Replace(text, region => $"\n{generated[region.Index]}\n"));
+    }
 
     [Fact]
     public void The_published_schema_is_current() => AssertCurrent("examples/topology.schema.json", TopologyFileSchema.Text);
