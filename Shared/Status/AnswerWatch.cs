@@ -45,7 +45,9 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
                 let place = (one.Group, view.OwnerOf(one.Group) ?? "")
                 where isFollowed(one.Group) && _runsSince.ContainsKey(place)
                 from now in served[(one.Address, one.Service)]
-                select Judge(view, one, now, [.. tests[(one.Address, one.Service)]], at - _runsSince[place]))
+                let runsFor = at - _runsSince[place]
+                select Judge(view, one, now, [.. tests[(one.Address, one.Service)]], runsFor)
+                    ?? JudgeByArp(one, tests[(one.Address, null)], runsFor))
             .OfType<MissingAnswer>().MaxBy(missing => missing.IsLost);
     }
 
@@ -55,6 +57,26 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
         : test == ClientTest.Echo && one.IsAltered;
 
     private static MissingAnswer Awaited(string what) => new(IsLost: false, $"{what} has not answered since the change") { Subject = what };
+
+    private static MissingAnswer Failing(string what, Sighting failed, TimeSpan runsFor) => new(runsFor >= LongestRetry,
+        $"{what} was served before the change, and now fails its test on {failed.Node}: {Sentence.Reported(failed.Result.Detail)}");
+
+    /// <summary>The other tests can pass over a cached ARP entry, while no new client finds the altered VIP.</summary>
+    private static MissingAnswer? JudgeByArp(ExpectedAnswer one, IEnumerable<Sighting> tests, TimeSpan runsFor)
+    {
+        if (one is not { IsAltered: true, Evidence: > ServedEvidence.Neighbour })
+            return null;
+        var arp = tests.Where(seen => seen.Result is { Test: ClientTest.Neighbour, Worked: true }).ToLookup(seen => seen.Result.State);
+        if (arp.Contains(ObservationState.Answered))
+        {
+            var isStale = arp[ObservationState.Answered].All(seen => seen.Report.At - seen.Result.AnsweredAt > runsFor);
+            return isStale && runsFor < LongestRetry ? Awaited(one.Address) : null;
+        }
+
+        if (arp[ObservationState.Failed].FirstOrDefault() is { } failed)
+            return Failing(one.Address, failed, runsFor);
+        return arp.Contains(ObservationState.Pending) && runsFor < LongestWait ? Awaited(one.Address) : null;
+    }
 
     private MissingAnswer? JudgeByPing(ClusterView view, ExpectedAnswer one, ServedStatus now, List<Sighting> tests, TimeSpan runsFor)
     {
@@ -92,11 +114,7 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
         if (one.HasNewCheck ? now.Evidence is ServedEvidence.Port or ServedEvidence.Check : now.Evidence >= one.Evidence)
             return isTouched && view.Status.At - now.At > runsFor ? awaited : null;
         if (isTouched && tests.Find(seen => seen.Result.State == ObservationState.Failed && Counts(one, seen.Result.Test)) is { } failed)
-        {
-            return new(runsFor >= LongestRetry, $"{what} was served before the change, "
-                + $"and now fails its test on {failed.Node}: {Sentence.Reported(failed.Result.Detail)}");
-        }
-
+            return Failing(what, failed, runsFor);
         if (tests.Exists(seen => seen.Result is { State: ObservationState.Pending, Test: not ClientTest.Neighbour }))
             return awaited;
         // The same check of the same port now gets an error status.

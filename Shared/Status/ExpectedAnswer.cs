@@ -27,14 +27,14 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
         return
         [
             .. from seen in before.Served.All
-               where seen is { State: ServedState.Served, Evidence: > ServedEvidence.Neighbour, Address: not null }
+               where seen.Address is not null
                from old in was[(seen.Address!, seen.Service)].Take(1)
                from next in byAddress[(old.Vip.Address, old.Service)].Concat(byName[(old.Vip.Name, old.Service)]).Take(1)
                where next.Check is not null || old.Check is null
                // Traffic comes and goes with the clients, and another default check may have guessed the wrong port.
                let isProven = seen.Evidence != ServedEvidence.Traffic && (old.Check is not null || IsTestedAlike(old, next))
                let basic = old.Service is null && pinged.Contains(old.Vip.Address) ? ServedEvidence.Ping : ServedEvidence.Neighbour
-               let evidence = isProven ? seen.Evidence!.Value : basic
+               let evidence = EvidenceToKeep(seen, isProven, basic)
                where evidence > ServedEvidence.Neighbour || old.Check != next.Check
                select new ExpectedAnswer(next.Group, next.Vip.Address, next.Service, evidence, before.OwnerOf(old.Group))
                {
@@ -42,6 +42,14 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
                    HasNewCheck = old.Check != next.Check,
                },
         ];
+    }
+
+    /// <summary>What was not verified has nothing to lose. It is listed only so that a new check of it is watched.</summary>
+    private static ServedEvidence EvidenceToKeep(ServedStatus seen, bool isProven, ServedEvidence basic)
+    {
+        if (seen is not { State: ServedState.Served, Evidence: > ServedEvidence.Neighbour })
+            return ServedEvidence.Neighbour;
+        return isProven ? seen.Evidence.Value : basic;
     }
 
     private static bool IsTestedAlike(Subject old, Subject next) => next.Check is null && old.Default == next.Default;

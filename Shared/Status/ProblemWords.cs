@@ -35,6 +35,7 @@ public static class ProblemWords
         var program = throughPortal ? "clusterportal" : "clusterportal-agent";
         return problem.Remedy.Message + problem.Remedy.Action switch
         {
+            { Kind: OperationKind.Move, Target: null } action => $" Run: {program} release {action.Group}",
             { Kind: OperationKind.Cleanup or OperationKind.Move } action => $" Run: {program} {action.Kind} {action.Group}",
             { Kind: OperationKind.ConfirmFenced } action => $" Run: {program} {action.Kind} {action.Target}",
             { Kind: OperationKind.Online } action when !throughPortal => $" Run on {action.Node}: {program} {action.Kind}",

@@ -62,7 +62,7 @@ internal static class LoginCommands
         // Turns the echo off before the prompt appears, and lets Ctrl-C end the read.
         Console.TreatControlCAsInput = true;
         _ = Console.KeyAvailable;
-        Console.Error.Write("API token (from the dashboard, under Access): ");
+        Console.Error.Write("API token (from the dashboard, under Administration): ");
         var typed = new StringBuilder();
         for (ConsoleKeyInfo key; (key = Console.ReadKey(intercept: true)).Key != ConsoleKey.Enter;)
         {

@@ -46,7 +46,8 @@ internal sealed record Login(string Url, string Token, string? CaFile = null, st
     public static string CheckToken(string text, string source) =>
         text.Trim() is ['c', 'p', '_', ..] token && token.All(c => c is > ' ' and <= '~') ? token
             : throw new CliException(ExitCode.Denied,
-                $"{source} does not hold an API token, which is one word that starts with cp_. Create one in the dashboard under Access.");
+                $"{source} does not hold an API token, which is one word that starts with cp_. "
+                + "Create one in the dashboard under Administration.");
 
     public void Save() => LocalFiles.ReplacePrivate(FilePath, JsonSerializer.Serialize(this, CliJson.Default.Login) + "\n");
 

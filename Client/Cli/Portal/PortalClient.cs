@@ -99,7 +99,7 @@ internal sealed class PortalClient : IDisposable
         var (code, message) = (int)response.StatusCode switch
         {
             401 => (ExitCode.Denied, $"{_url} does not accept the token: it is wrong, expired or revoked. "
-                + "Create one in the dashboard under Access and run \"clusterportal login\"."),
+                + "Create one in the dashboard under Administration and run \"clusterportal login\"."),
             403 => (ExitCode.Denied, $"{said} Log in with a token that has a higher role."),
             404 => (ExitCode.NotFound, $"{said} \"clusterportal get --help\" shows how to list what exists."),
             409 => (ExitCode.Conflict, said.Replace("force=true", "--force", StringComparison.Ordinal)),

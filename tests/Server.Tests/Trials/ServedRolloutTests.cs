@@ -29,6 +29,21 @@ public sealed class ServedRolloutTests
     }
 
     [Fact]
+    public void A_check_over_a_cached_ARP_entry_does_not_confirm_an_altered_VIP()
+    {
+        var passed = Test(ClientTest.Check, Answered);
+        var before = Picture(Checked, Arp, passed);
+        var altered = Checked with { Resources = [Vip with { Interface = "eth7" }] };
+        var stale = ClusterView.Of(Picture(altered, Arp with { AnsweredAt = Pictures.Now.AddSeconds(-1) }, passed));
+        var answers = new AnswerWatch(ExpectedAnswer.Of(ClusterView.Of(before), Of(altered)), _ => true);
+
+        Assert.False(answers.Look(stale, TimeSpan.Zero)?.IsLost);
+        Assert.IsType<RolloutStep.Watch>(After(before, altered, Test(ClientTest.Neighbour, Pending), passed));
+        Assert.IsType<RolloutStep.RollBack>(After(before, altered, Test(ClientTest.Neighbour, Failed), passed));
+        Assert.IsType<RolloutStep.Release>(After(before, altered, Arp, passed));
+    }
+
+    [Fact]
     public void A_rollout_needs_a_new_answer_unless_it_removes_the_check()
     {
         var (passed, failed) = (Test(ClientTest.Check, Answered), Test(ClientTest.Check, Failed));
@@ -61,6 +76,21 @@ public sealed class ServedRolloutTests
         Assert.Null(watch.Next(undecided, TimeSpan.FromSeconds(2)));
         Assert.Equal(ServiceResult.Confirmed, watch.Next(undecided, AnswerWatch.LongestRetry));
         Assert.Equal([$"the new check of {Vip.Address} does not pass yet"], watch.Warnings);
+    }
+
+    [Fact]
+    public void A_first_check_that_fails_is_a_warning_although_nothing_was_verified_before()
+    {
+        var before = Picture(Pinged);
+        var failed = Test(ClientTest.Check, Failed) with { Worked = false, Detail = "refused" };
+        var after = ClusterView.Of(Picture(Checked, failed));
+        var watch = new ServiceWatch(ClusterView.Of(before), new([], TopologyDiff.Compute(before.Topology, after.Status.Topology)), 1);
+
+        watch.Next(after, TimeSpan.Zero);
+
+        Assert.Equal(ServiceResult.Confirmed, watch.Next(after, TimeSpan.FromSeconds(1)));
+        Assert.Equal([$"the new check of {Vip.Address} does not pass yet on web1: refused"], watch.Warnings);
+        Assert.IsType<RolloutStep.Release>(After(before, Checked, failed));
     }
 
     [Fact]
