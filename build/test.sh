@@ -170,6 +170,7 @@ static_checks() {
   shellcheck --external-sources --check-sourced build/databases/{run,boot,fence_lab,recording}
   shellcheck build/empty-demo build/machines/{boot,qemu-root,client,arm64-init} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
+  shellcheck build/guides/rocky-files/*
   check_collection
   check_workflows
   dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build

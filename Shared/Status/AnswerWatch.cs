@@ -91,7 +91,9 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
         var hasPassed = now.Evidence is ServedEvidence.Port or ServedEvidence.Check && view.Status.At - now.At <= runsFor;
         if (hasPassed || (checks.Count == 0 && runsFor >= FirstRound))
             return null;
-        if (checks.Find(seen => seen.Result.State == ObservationState.Failed) is { } failed)
+        var failed = checks.Find(seen => seen.Result.State == ObservationState.Failed);
+        var mayBeOfOldCheck = runsFor < LongestRetry && failed?.Report.At - failed?.Result.Since > runsFor;
+        if (failed is not null && !mayBeOfOldCheck)
             Unproven.Add($"the new check of {what} does not pass yet on {failed.Node}: {Sentence.Reported(failed.Result.Detail)}");
         else if (runsFor < LongestRetry)
             return Awaited(what);

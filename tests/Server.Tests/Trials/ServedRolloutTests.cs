@@ -94,6 +94,20 @@ public sealed class ServedRolloutTests
     }
 
     [Fact]
+    public void The_failure_of_a_check_is_not_held_against_its_correction()
+    {
+        var failed = Test(ClientTest.Check, Failed) with { Worked = false, Since = Pictures.Now.AddMinutes(-1) };
+        var corrected = Checked with { ClientCheck = new() { Port = 81 } };
+        var answers = new AnswerWatch(ExpectedAnswer.Of(ClusterView.Of(Picture(Checked, failed)), Of(corrected)), _ => false);
+        var unchanged = ClusterView.Of(Picture(corrected, failed));
+
+        Assert.False(answers.Look(unchanged, TimeSpan.Zero)?.IsLost);
+        Assert.Empty(answers.Unproven);
+        Assert.Null(answers.Look(unchanged, AnswerWatch.LongestRetry));
+        Assert.Single(answers.Unproven);
+    }
+
+    [Fact]
     public void An_added_check_undoes_no_staged_rollout_while_the_earlier_test_passes()
     {
         var echo = Test(ClientTest.Echo, Answered);
