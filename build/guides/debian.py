@@ -38,10 +38,12 @@ def download(path):
                 raise
 
 
-def system():
+def system(suite: str = "bookworm", packages: str = PACKAGES, setup: str = SETUP) -> Path:
     """The folder of the installed system. A point release gives a new one, because the mirror drops the old packages."""
-    release = download("/debian/dists/bookworm/InRelease")
-    folder = CACHE / ("system-" + hashlib.sha256((PACKAGES + SETUP).encode() + release).hexdigest()[:12])
+    release = download(f"/debian/dists/{suite}/InRelease")
+    folder = CACHE / ("system-" + hashlib.sha256((packages + setup).encode() + release).hexdigest()[:12])
+    if folder.exists():
+        return folder
     CACHE.mkdir(parents=True, exist_ok=True)
     with open(CACHE / "lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -49,10 +51,10 @@ def system():
             new = CACHE / "new"
             shutil.rmtree(new, ignore_errors=True)
             subprocess.run([*"unshare --mount --uts --ipc --pid --fork --kill-child --mount-proc".split(),
-                            *"mmdebstrap --quiet --mode=root --variant=minbase --skip=cleanup/apt/lists".split(), f"--include={PACKAGES}",
+                            *"mmdebstrap --quiet --mode=root --variant=minbase --skip=cleanup/apt/lists".split(), f"--include={packages}",
                             '--aptopt=Acquire::Retries "3"', "--dpkgopt=force-unsafe-io", "--dpkgopt=path-exclude=/usr/share/locale/*",
-                            "bookworm", new, f"http://{MIRROR}/debian"], stdin=subprocess.DEVNULL, check=True)
-            subprocess.run(["chroot", new, "sh", "-ec", SETUP], check=True)
+                            suite, new, f"http://{MIRROR}/debian"], stdin=subprocess.DEVNULL, check=True)
+            subprocess.run(["chroot", new, "sh", "-ec", setup], check=True)
             new.rename(folder)
     return folder
 

@@ -7,11 +7,10 @@ import sys
 from pathlib import Path
 
 import debian
-from guest import Guest
-from host import HERE, Host
+from host import HERE
+from kinds import kind_of_host
 from page import Failure
 from processes import Group, run, wait_for
-from qemu import QemuGuest
 
 REPOSITORY = HERE.parent.parent
 PREVIOUS_PACKAGES = REPOSITORY / "out/previous"
@@ -22,13 +21,6 @@ CLIENT = {"client": ["172.16.0.10"]}
 def with_control_network(hosts):
     """Commands reach a guest through its last card."""
     return {name: [*words, f"10.77.2.{n}"] for n, (name, words) in enumerate(hosts.items(), 11)}
-
-
-def kind_of_host(words: list[str]) -> type[Host]:
-    for kind in (Guest, QemuGuest):
-        if any(word.startswith(kind.WORD) for word in words):
-            return kind
-    return Host
 
 
 class Lab:
@@ -63,8 +55,17 @@ class Lab:
         self.down()
         self.share.mkdir(parents=True)
         self.offer(packages, agent)
-        (self.folder / "system").symlink_to(debian.system())
-        (self.folder / "hosts.json").write_text(json.dumps(hosts | CLIENT))
+        self.create(hosts | CLIENT, debian.system(), keep)
+        for host in self.hosts.values():
+            host.on()
+        for host in self.hosts.values():
+            host.wait()
+
+    def create(self, hosts: dict[str, list[str]], system: Path, keep: bool) -> None:
+        """Makes the disks and starts the router. The hosts stay off."""
+        shutil.copy(HERE / "first-boot", self.share)
+        (self.folder / "system").symlink_to(system)
+        (self.folder / "hosts.json").write_text(json.dumps(hosts))
         self.load()
         for host in self.hosts.values():
             host.create()
@@ -73,13 +74,9 @@ class Lab:
         wait_for(120, lambda: (self.folder / "ready").exists() or not self.group.runs(), "The lab's router does not start.")
         if not self.group.runs():
             raise Failure(f"The lab's router has ended: {log.read_text()}")
-        for host in self.hosts.values():
-            host.on()
-        for host in self.hosts.values():
-            host.wait()
 
     def offer(self, packages, agent):
-        for file in [HERE / "first-boot", HERE / "traffic", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
+        for file in [HERE / "traffic", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
             shutil.copy(file, self.share)
         if PREVIOUS_PACKAGES.exists():
             shutil.copytree(PREVIOUS_PACKAGES, self.share / "previous")
