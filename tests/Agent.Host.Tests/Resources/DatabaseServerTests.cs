@@ -20,6 +20,7 @@ public sealed class DatabaseServerTests
         loading:0
         """;
 
+    /// <summary>The resource has no pghost, and the socket is not where Debian has it.</summary>
     [RootFact]
     [Trait("Suite", "extended")]
     public void A_crashed_PostgreSQL_primary_is_recovered_as_a_standby_with_all_of_its_log()
@@ -29,7 +30,6 @@ public sealed class DatabaseServerTests
         {
             ["bindir"] = Directory.GetDirectories("/usr/lib/postgresql").Max(StringComparer.Ordinal) + "/bin",
             ["pgdata"] = folder + "/data",
-            ["pghost"] = folder,
             ["system_user"] = "nobody",
             ["start_opts"] = $"-k {folder} -c listen_addresses= -c fsync=off -c 'synchronous_standby_names=ANY 2 (db1, db2)'",
         };
@@ -60,6 +60,23 @@ public sealed class DatabaseServerTests
 
         void Run(string program, params string[] arguments) => Assert.Null(ProgramRun.Run(
             server.AsUser([server.Program(program), "-D", server.Files.Folder, .. arguments]), TimeSpan.FromMinutes(2)).Failure);
+    }
+
+    [Theory]
+    [InlineData("", "7\n/data\n1798831000\n5432\n/tmp\n*\n", "/tmp")]
+    [InlineData("/given", "7\n/data\n1798831000\n5432\n/tmp\n*\n", "/given")]
+    [InlineData("", "7\n/data\n1798831000\n5432\n\n*\n", "/var/run/postgresql")]
+    [InlineData("", "", "/var/run/postgresql")]
+    public void Without_pghost_the_socket_is_where_the_server_says(string pghost, string lockFile, string expected)
+    {
+        var folder = Directory.CreateTempSubdirectory().FullName;
+        File.WriteAllText(folder + "/postmaster.pid", lockFile);
+        var parameters = new Dictionary<string, string>(StringComparer.Ordinal) { ["pgdata"] = folder, ["pghost"] = pghost };
+
+        var address = new PostgresServer(new OcfResource { Name = "db", Type = "pgsqlms", Parameters = parameters }).Address(5432);
+
+        Directory.Delete(folder, recursive: true);
+        Assert.Equal(["-h", expected, "-p", "5432"], address);
     }
 
     [Theory]

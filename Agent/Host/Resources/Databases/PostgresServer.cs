@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
@@ -77,8 +78,24 @@ internal sealed class PostgresServer(OcfResource clone)
         return ProgramRun.Run(call with { Input = query }, longest);
     }
 
-    public string[] Address(ulong port) =>
-        ["-h", Parameter("pghost", "/var/run/postgresql"), "-p", port.ToString(CultureInfo.InvariantCulture)];
+    public string[] Address(ulong port)
+    {
+        var host = Parameter("pghost", "");
+        if (host is "")
+            host = FindSocketFolder();
+        return ["-h", host, "-p", port.ToString(CultureInfo.InvariantCulture)];
+    }
+
+    /// <summary>
+    /// The default of pghost is /tmp in pgsqlms, and another in Debian's package of it. A running server names its socket's folder in the
+    /// fifth line of its lock file. Trying /tmp instead could reach a socket of any user.
+    /// </summary>
+    private string FindSocketFolder()
+    {
+        var lockFile = PromotableCopies.Read(Path.Combine(Files.Folder, "postmaster.pid"));
+        var folder = lockFile?.Split('\n').ElementAtOrDefault(4);
+        return Path.IsPathRooted(folder) ? folder : "/var/run/postgresql";
+    }
 
     private string Parameter(string name, string usual) =>
         clone.Parameters.GetValueOrDefault(name) is { Length: > 0 } given ? given : usual;
