@@ -10,11 +10,13 @@ import tempfile
 import urllib.error
 import urllib.parse
 import urllib.request
+from collections.abc import Callable
 from pathlib import Path
 
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "clusterportal-guides"
 MIRROR = "deb.debian.org"
 PACKAGES = "systemd systemd-sysv udev dbus kmod ifupdown iproute2 nftables procps iputils-ping netbase curl ca-certificates openssh-server"
+ISOLATED = "unshare --mount --uts --ipc --pid --fork --kill-child --mount-proc".split()
 # Root may log in from host to host, and apt's question is answered. The rest of the system has Debian's defaults.
 SETUP = r"""
 ssh-keygen -q -t ed25519 -N "" -C lab -f /root/.ssh/id_ed25519
@@ -41,7 +43,12 @@ def download(path):
 def system(suite: str = "bookworm", packages: str = PACKAGES, setup: str = SETUP) -> Path:
     """The folder of the installed system. A point release gives a new one, because the mirror drops the old packages."""
     release = download(f"/debian/dists/{suite}/InRelease")
-    folder = CACHE / ("system-" + hashlib.sha256((packages + setup).encode() + release).hexdigest()[:12])
+    name = "system-" + hashlib.sha256((packages + setup).encode() + release).hexdigest()[:12]
+    return cached(name, lambda folder: bootstrap(folder, suite, packages, setup))
+
+
+def cached(name: str, install: Callable[[Path], None]) -> Path:
+    folder = CACHE / name
     if folder.exists():
         return folder
     CACHE.mkdir(parents=True, exist_ok=True)
@@ -50,13 +57,24 @@ def system(suite: str = "bookworm", packages: str = PACKAGES, setup: str = SETUP
         if not folder.exists():
             new = CACHE / "new"
             shutil.rmtree(new, ignore_errors=True)
-            subprocess.run([*"unshare --mount --uts --ipc --pid --fork --kill-child --mount-proc".split(),
-                            *"mmdebstrap --quiet --mode=root --variant=minbase --skip=cleanup/apt/lists".split(), f"--include={packages}",
-                            '--aptopt=Acquire::Retries "3"', "--dpkgopt=force-unsafe-io", "--dpkgopt=path-exclude=/usr/share/locale/*",
-                            suite, new, f"http://{MIRROR}/debian"], stdin=subprocess.DEVNULL, check=True)
-            subprocess.run(["chroot", new, "sh", "-ec", setup], check=True)
+            install(new)
             new.rename(folder)
     return folder
+
+
+def bootstrap(folder: Path, suite: str, packages: str, setup: str) -> None:
+    subprocess.run([*ISOLATED, *"mmdebstrap --quiet --mode=root --variant=minbase --skip=cleanup/apt/lists".split(),
+                    f"--include={packages}", '--aptopt=Acquire::Retries "3"', "--dpkgopt=force-unsafe-io",
+                    "--dpkgopt=path-exclude=/usr/share/locale/*", suite, folder, f"http://{MIRROR}/debian"],
+                   stdin=subprocess.DEVNULL, check=True)
+    subprocess.run(["chroot", folder, "sh", "-ec", setup], check=True)
+
+
+def write_network(etc: Path, addresses: list[str], gateway: str) -> None:
+    links = [f"auto eth{n}\niface eth{n} inet static\n  address {address}/24\n" for n, address in enumerate(addresses)]
+    links[0] += f"  gateway {gateway}\n"
+    (etc / "network").mkdir()
+    (etc / "network/interfaces").write_text("source /etc/network/interfaces.d/*\nauto lo\niface lo inet loopback\n" + "".join(links))
 
 
 class Mirror(http.server.BaseHTTPRequestHandler):

@@ -6,7 +6,8 @@ import uuid
 from pathlib import Path
 
 import debian
-from page import Failure
+import rocky
+from page import DEBIAN, RHEL, Failure
 from processes import Group, run, wait_for
 
 HERE = Path(__file__).resolve().parent
@@ -34,6 +35,7 @@ class Host:
         self.lab, self.name = lab, name
         self.addresses = [word for word in words if word[0].isdigit()]
         self.bmc = next((word[4:] for word in words if word.startswith("bmc=")), None)
+        self.family = RHEL if "rocky" in words else DEBIAN
         self.folder = lab.folder / "hosts" / name
         self.group = Group(f"{lab.name}/{name}")
         self.scope = Group(f"{lab.name}/{name}/init.scope")
@@ -47,14 +49,18 @@ class Host:
         run(*"mke2fs -q -t ext4 -m 0 -O ^has_journal".split(), self.disk, "4G", stdout=subprocess.DEVNULL)
         gateway = network(self.addresses[0]) + ".1"
         names = "".join(f"{host.addresses[0]} {host.name}\n" for host in self.lab.hosts.values())
-        links = [f"auto eth{n}\niface eth{n} inet static\n  address {address}/24\n" for n, address in enumerate(self.addresses)]
-        links[0] += f"  gateway {gateway}\n"
         etc = self.lab.share / "etc" / self.name
-        (etc / "network").mkdir(parents=True)
+        etc.mkdir(parents=True)
         (etc / "hostname").write_text(self.name + "\n")
         (etc / "machine-id").write_text(uuid.uuid4().hex + "\n")
         (etc / "hosts").write_text(f"127.0.0.1 localhost\n{gateway} {debian.MIRROR}\n{names}")
-        (etc / "network/interfaces").write_text("source /etc/network/interfaces.d/*\nauto lo\niface lo inet loopback\n" + "".join(links))
+        system = (self.lab.folder / "system").resolve()
+        if self.family == RHEL:
+            system = rocky.system(system)
+            rocky.write_network(etc, self.addresses, gateway)
+        else:
+            debian.write_network(etc, self.addresses, gateway)
+        (self.folder / "system").symlink_to(system)
 
     def prepare_for(self, line):
         """Called before each command of a guide."""

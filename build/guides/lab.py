@@ -23,6 +23,15 @@ def with_control_network(hosts):
     return {name: [*words, f"10.77.2.{n}"] for n, (name, words) in enumerate(hosts.items(), 11)}
 
 
+def with_rocky(hosts: dict[str, list[str]], choice: str) -> dict[str, list[str]]:
+    """The choice is "all", or names with commas between them."""
+    chosen = list(hosts) if choice == "all" else choice.split(",")
+    for name in chosen:
+        if name not in hosts:
+            raise Failure(f'The guide has no host "{name}". It has: {", ".join(hosts)}')
+    return hosts | {name: [*hosts[name], "rocky"] for name in chosen}
+
+
 class Lab:
     def __init__(self, name):
         if not re.fullmatch(r"\w[\w-]*", name):
@@ -55,6 +64,8 @@ class Lab:
         self.down()
         self.share.mkdir(parents=True)
         self.offer(packages, agent)
+        if any("rocky" in words for words in hosts.values()):
+            self.offer_rpms(Path(packages), agent)
         self.create(hosts | CLIENT, debian.system(), keep)
         for host in self.hosts.values():
             host.on()
@@ -91,6 +102,14 @@ class Lab:
             run("dpkg-deb", "-Znone", "--build", tree, package, capture_output=True)
             (self.folder / "dotnet").symlink_to(Path(shutil.which("dotnet")).resolve().parent)
             self.replace_agent(agent)
+
+    def offer_rpms(self, packages: Path, agent: str | None) -> None:
+        if agent:
+            raise Failure("--agent changes only the .deb, so it cannot be used with --rocky.")
+        for file in packages.glob(f"*.{os.uname().machine}.rpm"):
+            shutil.copy(file, self.share)
+        if not any(self.share.glob("clusterportal-agent-*.rpm")):
+            raise Failure(f"{packages} lacks the agent's .rpm. Run: ./portal package")
 
     def replace_agent(self, folder):
         # New files, because running agents have the old ones mapped.

@@ -6,6 +6,9 @@ from pathlib import Path
 
 PROMPT = re.compile(r"([a-z][\w-]*(?:,[a-z][\w-]*)*)# (.+)")
 ACTION = re.compile(r"\((power off|power on|reboot|unplug|plug in) (?:(eth\d) of )?([\w-]+)\)")
+HIDDEN_WAIT = re.compile(r"<!-- (until .*) -->")
+DEBIAN = "Debian"
+RHEL = "RHEL"
 # What differs between two correct runs: dates, times, durations, the product's version, and generated keys.
 VOLATILE = re.compile(r"\d{4}-\d\d-\d\d|(\d+\.)?\d\d:\d\d:\d\d(\.\d+)?|\b\d[\d.,]* ?(ms|s|min)\b|(?<![\d.])\d+\.\d+\.\d+(?!\.?\d)"
                       r"|sha256//\S+|\b[0-9a-f]{8}[0-9a-f-]{4,}\b")
@@ -23,11 +26,16 @@ class Step:
     text: str
     end: int  # the line after the command
     shown: list = dataclasses.field(default_factory=list)
+    hidden_remark: str = ""
 
     def remark(self, word):
         """The rest of a shell comment that starts with this word, or None."""
-        found = re.search(rf"\s# {word}\b(.*)", self.text)
+        found = re.search(rf"\s# {word}\b(.*)", f"{self.text}\n# {self.hidden_remark}")
         return found[1] if found else None
+
+    def is_for(self, family: str) -> bool:
+        named = [name for name in (DEBIAN, RHEL) if self.remark(name) is not None]
+        return not named or family in named
 
     def matches(self, output):
         lines = (r"(.*\n)*" if line == "..." else ".*".join(map(re.escape, line.split("..."))) + r"\n" for line in essence(self.shown))
@@ -59,6 +67,9 @@ class Page:
                 continue
             if text.startswith("```"):
                 fenced, step = not fenced, None
+            elif wait := HIDDEN_WAIT.fullmatch(line):
+                self.steps[-1].hidden_remark = wait[1]
+                step = None
             elif not fenced and text and len(indent) < 4:
                 step = None
                 if line.startswith("#"):

@@ -1,20 +1,26 @@
 """Follows a guide's steps in a lab, as a reader would."""
 import concurrent.futures
+import itertools
 import re
 import subprocess
 import tempfile
 import time
 
-from page import ACTION, Failure, essence
+from host import Host
+from lab import Lab
+from page import ACTION, Failure, Step, essence
 
 COMMAND_SECONDS = 900
 UNTIL_SECONDS = 240
+# Most waits end within three seconds. After those, a command is repeated once a second.
+FIRST_PAUSES = [0.3] * 10
 # When recording, how long an awaited output must stay the same: if the guide shows "?", and if it shows something else.
 STEADY_SECONDS = {True: 4, False: 30}
 
 
 def follow(page, steps, lab, record):
     started = time.monotonic()
+    steps = [step for step in steps if not step.hosts or hosts_for(step, lab)]
     for step in steps:
         print(f"{time.monotonic() - started:5.0f} s  {page.lines[step.line].strip()}", flush=True)
         try:
@@ -22,12 +28,16 @@ def follow(page, steps, lab, record):
                 act(lab, *ACTION.fullmatch(step.text).groups())
                 continue
             with concurrent.futures.ThreadPoolExecutor() as pool:
-                outputs = list(pool.map(lambda host: perform(step, lab.host(host), record), step.hosts))
+                outputs = list(pool.map(lambda host: perform(step, host, record), hosts_for(step, lab)))
             if not step.matches(outputs[0]):
                 page.record(step, outputs[0])
         except Failure as failure:
             raise Failure(f"{page.path}:{step.line + 1}: {failure}") from None
     print(f"{time.monotonic() - started:5.0f} s  {page.path}: {len(steps)} steps passed", flush=True)
+
+
+def hosts_for(step: Step, lab: Lab) -> list[Host]:
+    return [host for host in map(lab.host, step.hosts) if step.is_for(host.family)]
 
 
 def act(lab, action, link, name):
@@ -49,7 +59,7 @@ def perform(step, host, record):
     until, deadline = step.remark("until"), time.monotonic() + UNTIL_SECONDS
     awaited = re.findall(r'"([^"]+)"', until or "")
     last, since = None, 0
-    while True:
+    for pause in itertools.chain(FIRST_PAUSES, itertools.repeat(1)):
         code, output = execute(host, step.text)
         if essence(output) != last:
             last, since = essence(output), time.monotonic()
@@ -60,7 +70,7 @@ def perform(step, host, record):
         if until is None or time.monotonic() > deadline:
             shown = ["The guide shows:", *step.shown] if step.shown else []
             raise Failure("\n".join([f"on {host.name}, the command ended with {code} and printed:", *output[-60:], *shown]))
-        time.sleep(1)
+        time.sleep(pause)
 
 
 def execute(host, text):
