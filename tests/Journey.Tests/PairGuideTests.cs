@@ -2,6 +2,7 @@ using Xunit.Abstractions;
 
 namespace ClusterPortal.Journey.Tests;
 
+/// <summary>Each pair has one Debian host and one like Rocky Linux, and each kind creates the cluster once.</summary>
 [Trait("Suite", "extended")]
 public sealed class PairGuideTests(ITestOutputHelper output)
 {
@@ -9,14 +10,14 @@ public sealed class PairGuideTests(ITestOutputHelper output)
     public void The_pair_of_the_readme_serves()
     {
         using var lab = new GuideLab("README.md", output);
-        lab.Follow();
+        lab.Follow("--rocky", "lb2");
     }
 
-    /// <summary>Installing a second portal is left to <c>./portal soak guides</c>.</summary>
+    /// <summary>The witness installs the portal's .rpm, and adopts the pair. The tutorial installs the .deb.</summary>
     [Fact]
     public void The_guide_works_as_written()
     {
         using var lab = new GuideLab("docs/guides/pair.md", output);
-        lab.Follow("--until", "Add a portal");
+        lab.Follow("--rocky", "lb1,lb3,witness");
     }
 }
