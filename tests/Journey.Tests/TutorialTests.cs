@@ -13,7 +13,7 @@ public sealed class TutorialTests(ITestOutputHelper output)
     public async Task The_tutorial_works_as_written_and_so_does_the_installed_dashboard()
     {
         using var lab = new GuideLab("docs/tutorial.md", output);
-        lab.Follow("--until", "Create the cluster");
+        lab.Follow("--rocky", "node2", "--until", "Create the cluster");
         using var forward = lab.Open("forward", "portal", "5443");
         using var adminLink = lab.Open("sh", "portal", "clusterportal-server admin-link");
         var link = "https://" + forward.WaitFor(@"127\S+(?=\s)") + adminLink.WaitFor(@"(?<=https://192.0.2.5:5443)\S+(?=\s)");
