@@ -15,7 +15,9 @@ Requires: glibc >= $glibc
 Requires: (libssl.so.3()(64bit) or libssl.so.1.1()(64bit))
 Recommends: ca-certificates
 TEXT
-  [ "$program" != server ] || say "Requires: bash, libicu, libstdc++.so.6()(64bit), postgresql-server >= 15, tzdata, util-linux
+  # SUSE calls tzdata "timezone". A file of it cannot be required instead, because zypper does not load the repositories' file lists.
+  [ "$program" != server ] || say "Requires: bash, libicu, libstdc++.so.6()(64bit), postgresql-server >= 15, util-linux
+Requires: (tzdata or timezone)
 Requires(post): /usr/sbin/useradd"
   printf '\n%%description\n%s\n\n%%files\n' "$(fmt -w 76 <<<"$about ${description_of[$program]}")"
   (cd "$1" && find . -type d -path '*clusterportal*' -printf '%%dir /%P\n' -o -type f -printf '/%P\n') | LC_ALL=C sort |
