@@ -7,11 +7,10 @@ import sys
 from pathlib import Path
 
 import debian
-from guest import Guest
-from host import HERE, Host
+from host import HERE
+from kinds import kind_of_host
 from page import Failure
 from processes import Group, run, wait_for
-from qemu import QemuGuest
 
 REPOSITORY = HERE.parent.parent
 PREVIOUS_PACKAGES = REPOSITORY / "out/previous"
@@ -24,11 +23,13 @@ def with_control_network(hosts):
     return {name: [*words, f"10.77.2.{n}"] for n, (name, words) in enumerate(hosts.items(), 11)}
 
 
-def kind_of_host(words: list[str]) -> type[Host]:
-    for kind in (Guest, QemuGuest):
-        if any(word.startswith(kind.WORD) for word in words):
-            return kind
-    return Host
+def with_rocky(hosts: dict[str, list[str]], choice: str) -> dict[str, list[str]]:
+    """The choice is "all", or names with commas between them."""
+    chosen = list(hosts) if choice == "all" else choice.split(",")
+    for name in chosen:
+        if name not in hosts:
+            raise Failure(f'The guide has no host "{name}". It has: {", ".join(hosts)}')
+    return hosts | {name: [*hosts[name], "rocky"] for name in chosen}
 
 
 class Lab:
@@ -63,8 +64,19 @@ class Lab:
         self.down()
         self.share.mkdir(parents=True)
         self.offer(packages, agent)
-        (self.folder / "system").symlink_to(debian.system())
-        (self.folder / "hosts.json").write_text(json.dumps(hosts | CLIENT))
+        if any("rocky" in words for words in hosts.values()):
+            self.offer_rpms(Path(packages), agent)
+        self.create(hosts | CLIENT, debian.system(), keep)
+        for host in self.hosts.values():
+            host.on()
+        for host in self.hosts.values():
+            host.wait()
+
+    def create(self, hosts: dict[str, list[str]], system: Path, keep: bool) -> None:
+        """Makes the disks and starts the router. The hosts stay off."""
+        shutil.copy(HERE / "first-boot", self.share)
+        (self.folder / "system").symlink_to(system)
+        (self.folder / "hosts.json").write_text(json.dumps(hosts))
         self.load()
         for host in self.hosts.values():
             host.create()
@@ -73,13 +85,9 @@ class Lab:
         wait_for(120, lambda: (self.folder / "ready").exists() or not self.group.runs(), "The lab's router does not start.")
         if not self.group.runs():
             raise Failure(f"The lab's router has ended: {log.read_text()}")
-        for host in self.hosts.values():
-            host.on()
-        for host in self.hosts.values():
-            host.wait()
 
     def offer(self, packages, agent):
-        for file in [HERE / "first-boot", HERE / "traffic", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
+        for file in [HERE / "traffic", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
             shutil.copy(file, self.share)
         if PREVIOUS_PACKAGES.exists():
             shutil.copytree(PREVIOUS_PACKAGES, self.share / "previous")
@@ -94,6 +102,14 @@ class Lab:
             run("dpkg-deb", "-Znone", "--build", tree, package, capture_output=True)
             (self.folder / "dotnet").symlink_to(Path(shutil.which("dotnet")).resolve().parent)
             self.replace_agent(agent)
+
+    def offer_rpms(self, packages: Path, agent: str | None) -> None:
+        if agent:
+            raise Failure("--agent changes only the .deb, so it cannot be used with --rocky.")
+        for file in packages.glob(f"*.{os.uname().machine}.rpm"):
+            shutil.copy(file, self.share)
+        if not any(self.share.glob("clusterportal-agent-*.rpm")):
+            raise Failure(f"{packages} lacks the agent's .rpm. Run: ./portal package")
 
     def replace_agent(self, folder):
         # New files, because running agents have the old ones mapped.
