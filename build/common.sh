@@ -10,6 +10,7 @@ fail() { printf 'portal: %s\n' "$*" >&2; exit 1; }
 
 is_root() { [ "$(id -u)" -eq 0 ]; }
 have() { command -v "$1" >/dev/null 2>&1; }
+digest() { sha256sum | cut -c1-12; }
 
 # Seconds since the epoch; for bounded waits.
 now() { printf '%(%s)T' -1; }

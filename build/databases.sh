@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # "soak databases": replicated databases under their own OCF agents. Those with a guide are set up by it, and build/ledger causes the
-# faults. The others run under ClusterPortal and under Pacemaker, in the lab of build/databases.
+# faults. The others run under ClusterPortal and under Pacemaker, as build/databases/run sets them up.
 
 soak_databases() { # agent or "all", faults, seed
   local agents=${1:-all} agent logs failed=0
@@ -80,11 +80,9 @@ copy_variant_disks() { # save or restore, folder
 }
 
 install_for_databases() {
-  install_packages "corosync|Pacemaker's membership|test -x /usr/sbin/corosync" \
-    "pacemaker|the original to compare with|test -x /usr/sbin/pacemakerd" \
-    "mariadb-server|a database|have mariadbd-safe" "postgresql-15|a database|test -x /usr/lib/postgresql/15/bin/postgres"
-  install_packages "resource-agents|the OCF agents|test -e /usr/lib/ocf/resource.d/heartbeat/pgsql" \
-    "pacemaker-cli-utils|Pacemaker's tools|test -x /usr/sbin/crm_mon" "bc|for the mariadb agent|have bc" "procps|ends servers|have pkill"
+  install_for_machines
+  install_packages "mariadb-client-core|a database's client|have mariadb" "socat|collects the recorded calls|have socat" \
+    "postgresql-client-15|a database's client|test -x /usr/lib/postgresql/15/bin/psql"
 }
 
 # Both run at once, so they meet the same load.

@@ -68,8 +68,8 @@ repair() { # the fault's node, the fault
 
 power_cycle_all() {
   local node
-  for node in "${nodes[@]}"; do echo 1<>"$lab/$node/power"; done
-  for node in "${nodes[@]}"; do power_off "$node" && power_on "$node"; done
+  machines off all
+  for node in "${nodes[@]}"; do power_on "$node"; done
   for node in "${nodes[@]}"; do manage start "$node"; done
 }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The same cluster under ClusterPortal and under Pacemaker: both get the example's parameters, intervals and timeouts, and detect a lost
-# node after 2 s.
+# node after 2 s. A fenced node stays off.
 
 case $target in
   recording) example=postgresql-paf ;;
@@ -11,20 +11,28 @@ example=$here/../../examples/$example.yaml
 
 manage() { "${manager}_$1" "${@:2}" >>"$lab/commands.log" 2>&1; } # verb, node...
 
-agent() { on "$1" "${CLUSTERPORTAL_AGENT:?}" "${@:2}"; }
+agent() { on "$1" clusterportal-agent "${@:2}"; }
 
 clusterportal_create() {
   local node
-  sed -E "s/fence_(ipmilan|redfish)/fence_lab/; s/\{ ip: [^}]*\}/{}/; s/type: pgsqlms/type: $target/" \
-    "$example" >"$lab/topology.yaml"
-  agent db1 init -f "$lab/topology.yaml"
+  for node in "${nodes[@]}"; do install_agent "$node"; done
+  sed -E "s/fence_(ipmilan|redfish)/fence_machines, action: 'off'/; s/\{ ip: [^}]*\}/{}/; s/type: pgsqlms/type: $target/" "$example" |
+    on db1 tee /root/topology.yaml
+  agent db1 init -f /root/topology.yaml
   clusterportal_start db1
-  for node in db2 db3; do wait_for 120 clusterportal_join "$node"; done
+  on db1 systemctl start clusterportal-agent # waits until it is ready
+  for node in db2 db3; do on db1 cat /var/lib/clusterportal-agent/standalone/join-secret | agent "$node" join; done
   for node in db2 db3; do clusterportal_start "$node"; done
 }
 
-clusterportal_join() { agent "$1" join <"$lab/db1/files/var/lib/clusterportal-agent/standalone/join-secret"; }
-clusterportal_start() { on "$1" setsid -f "$CLUSTERPORTAL_AGENT" run >>"$lab/$1/manager.log" 2>&1; }
+# The unit waits for clusterportal_start. The copies must start together, as under Pacemaker, and after a boot only once they are rebuilt.
+install_agent() { # node
+  on "$1" install /dev/stdin /usr/sbin/clusterportal-agent <"${CLUSTERPORTAL_AGENT:?}"
+  sed '/^\[Unit\]/a ConditionPathExists=/run/may-start' "$here/../../Agent/Host/clusterportal-agent.service" |
+    on "$1" tee /etc/systemd/system/clusterportal-agent.service >/dev/null
+}
+
+clusterportal_start() { on "$1" sh -c ': >/run/may-start && systemctl start --no-block clusterportal-agent'; }
 clusterportal_hang() { on "$1" pkill -STOP clusterportal; }
 clusterportal_standby() { agent "$1" standby --no-wait; }
 clusterportal_online() { agent "$1" online; }
@@ -40,7 +48,6 @@ clusterportal_cleanup() {
 pacemaker_create() {
   local node
   for node in "${nodes[@]}"; do
-    on "$node" install -d -o hacluster -g haclient /var/lib/pacemaker/{,cib,cores,pengine,blackbox} /var/log/pacemaker /var/lib/corosync
     corosync_configuration | on "$node" tee /etc/corosync/corosync.conf >/dev/null
     # Pacemaker 2.1.5 takes the value in "-p -v -INFINITY" for options, so the pgsql agent would never start.
     [ "$target" != pgsql ] || on "$node" sed -i '/ocf_promotion_score/s/ -v / --update=/' /usr/lib/ocf/resource.d/heartbeat/pgsql
@@ -48,11 +55,12 @@ pacemaker_create() {
   done
   wait_for 180 pacemaker_has_all_nodes
   on db1 crm_attribute --name load-threshold --update 10000% # each node sees the load of all, and would run one action at a time
+  on db1 crm_attribute --name stonith-action --update off
   pacemaker_configuration | on db1 cibadmin --modify --allow-create --xml-pipe
 }
 
 pacemaker_has_all_nodes() { [[ $(on db1 crm_mon -1) == *'Online: [ db1 db2 db3 ]'* ]]; }
-pacemaker_start() { on "$1" setsid -f sh -c 'corosync && exec pacemakerd' >>"$lab/$1/manager.log" 2>&1; }
+pacemaker_start() { on "$1" systemctl start --no-block pacemaker; }
 pacemaker_hang() { on "$1" pkill -STOP corosync; }
 pacemaker_standby() { on "$1" crm_attribute --node "$1" --name standby --update on; }
 pacemaker_online() { on "$1" crm_attribute --node "$1" --name standby --delete; }
@@ -86,7 +94,9 @@ pacemaker_configuration() {
   cat <<END
 <configuration>
 <resources>
-  <primitive id='power' class='stonith' type='fence_lab'>$(pairs instance_attributes hosts "pcmk_host_list=${nodes[*]}")</primitive>
+  <primitive id='power' class='stonith' type='fence_machines'>
+    $(pairs instance_attributes hosts "pcmk_host_list=${nodes[*]}")
+  </primitive>
   <primitive id='vip' class='ocf' provider='heartbeat' type='IPaddr2'>$(pairs instance_attributes ip "ip=$vip" cidr_netmask=24)</primitive>
   <clone id='db-clone'>
     $(pairs meta_attributes clone promotable=true clone-max=${#copies[@]} "${clone[@]}")

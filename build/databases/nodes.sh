@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# The lab's nodes and their two networks, with the names and addresses of the examples.
+# Three hosts of "./portal machines", with the names and addresses of the examples.
 
 nodes=(db1 db2 db3)
 copies=("${nodes[@]}")
 [ "$target" != pgsql ] || copies=(db1 db2)
 vip=192.0.2.100
-networks=(192.0.2 203.0.113)
+lab_name=db$$
 
 fail() {
   echo "$target under $manager: $* The logs are in $lab." >&2
@@ -20,42 +20,40 @@ wait_for() { # seconds, command...
   done
 }
 
-create_network() {
-  local n
+machines() { "$here/../guides/machines" "$1" "$lab_name" "${2#db}" "${@:3}"; } # verb, node, arguments...
+as_client() { nsenter --net="/run/netns/$lab_name" "$@"; }
+
+create_nodes() {
+  local node
   mkdir "$lab"
-  cd /
-  ip link set lo up
-  for n in 0 1; do ip link add "switch$n" address "02:00:00:00:00:0$n" up type bridge; done
-  ip address add 192.0.2.1/24 dev switch0
-}
-
-on() { nsenter --target "$(<"$lab/$1/pid")" --all "${@:2}"; } # node, command...
-
-is_on() { ! flock --shared -n "$lab/$1/on" true; }
-
-power_on() { # node
-  local n
-  mkdir -p "$lab/$1"
-  rm -f "$lab/$1"/{booted,power}
-  mkfifo "$lab/$1/power"
-  flock --no-fork "$lab/$1/on" unshare --net --uts --ipc --mount --pid --fork --mount-proc "$here/boot" "$lab" "$1" &
-  wait_for 60 test -e "$lab/$1/booted" || fail "$1 does not boot."
-  pgrep -P $! >"$lab/$1/pid"
-  for n in 0 1; do
-    ip link delete "$1-$n" 2>/dev/null || true
-    ip link add "$1-$n" master "switch$n" up type veth peer "eth$n" address "02:00:00:00:0${1#db}:0$n" netns "$(<"$lab/$1/pid")"
-    on "$1" sh -c "ip address add ${networks[n]}.1${1#db}/24 dev eth$n && ip link set eth$n up"
+  trap remove_nodes EXIT
+  export MACHINES_LIFE=43200 MACHINES_PACKAGES='corosync pacemaker pacemaker-cli-utils resource-agents fence-agents mariadb-server bc'
+  machines up 3 --kernels 0 db1=192.0.2.11,203.0.113.11 db2=192.0.2.12,203.0.113.12 db3=192.0.2.13,203.0.113.13
+  as_client ip address add 192.0.2.1/24 dev eth0
+  for node in "${nodes[@]}"; do
+    find_systemd "$node"
+    machines fence "$node"
   done
 }
 
-power_off() { # node
-  echo 1<>"$lab/$1/power"
-  flock -w 60 "$lab/$1/on" true
+remove_nodes() {
+  local node
+  jobs -p | xargs -r kill 2>/dev/null || true
+  for node in "${nodes[@]}"; do
+    is_on "$node" || power_on "$node" || continue
+    on "$node" journalctl >"$lab/$node.journal" || true
+    on "$node" tar -c -C /var --exclude journal log >"$lab/$node.log.tar" || true
+  done
+  machines down all
 }
 
-# The node keeps its carrier, and learns of the cut only from the silence.
-isolate() { # node
-  on "$1" touch /run/isolated
-  ip link set "$1-0" nomaster
-  ip link set "$1-1" nomaster
-}
+# The watchers ask several times a second, which "machines run" is too slow for.
+find_systemd() { "$here/../guide" network "machines-$lab_name" "$1" | cut -d / -f 3 >"$lab/$1.pid"; }
+is_on() { grep -qs "$lab_name/$1/" "/proc/$(<"$lab/$1.pid")/cgroup"; }
+on() { is_on "$1" && nsenter --target "$(<"$lab/$1.pid")" --all env -i "PATH=$PATH" "${@:2}"; } # node, command...
+
+power_on() { machines on "$1" && machines wait "$1" && find_systemd "$1"; }
+power_off() { machines off "$1"; }
+
+# The node keeps its carrier, and learns of the cut only from the silence. Its third card leads to the fence device.
+isolate() { printf 'link set %s nomaster\n' "g${1#db}e"{0,1,2} | as_client ip -batch -; }

@@ -18,7 +18,9 @@ request() { # node, ask or score
 }
 
 record_calls() {
-  touch "$lab/calls"
+  local node
+  nsenter --net="/run/netns/$lab_name" socat -u UDP-RECV:7000 - >>"$lab/calls" &
+  for node in "${nodes[@]}"; do machines copy "$node" "$here/recording" /usr/lib/ocf/resource.d/heartbeat; done
   manage create
   print_calls start 3 post-start
   request db1 score
@@ -28,7 +30,7 @@ record_calls() {
   manage move db2
   print_calls move 3 post-promote
   request db2 ask
-  cat "$lab/answers"
+  on db2 cat /run/answers
   on db2 sh -c 'echo failed >/run/recording.role'
   print_calls 'failure of the primary' 3 post-promote
   on db3 rm /run/recording.role

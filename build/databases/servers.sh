@@ -7,14 +7,12 @@ case $target in
 esac
 
 pg_data=/var/lib/postgresql/15/main
-pg_query() { timeout 1 psql -h "$1" -U postgres -qAtc "$2" 2>/dev/null; } # address, query
+pg_query() { as_client timeout 1 psql -h "$1" -U postgres -qAtc "$2" 2>/dev/null; } # address, query
 
 postgresql_create() {
   local node
   for node in "${copies[@]}"; do
     on "$node" sh -ec "
-      rm -rf /etc/postgresql/15/main
-      install -d -o postgres /var/lib/postgresql /var/log/postgresql
       pg_createcluster 15 main --port 5432 -- --no-sync
       cd /etc/postgresql/15/main
       printf '%s\n' 'host replication all $vip/32 reject' 'host replication all 192.0.2.1${node#db}/32 reject' \
@@ -50,11 +48,11 @@ postgresql_is_redundant() {
   [ "$(pg_query "$vip" "$query")" = ${#copies[@]} ]
 }
 
-mariadb_query() { timeout 1 mariadb --no-defaults -h "$1" -u client -NBe "$2" 2>/dev/null; } # address, query
+mariadb_query() { as_client timeout 1 mariadb --no-defaults -h "$1" -u client -NBe "$2" 2>/dev/null; } # address, query
 
 mariadb_create() {
   local node
-  cat >"$lab/users.sql" <<END
+  on db1 tee /tmp/users.sql <<END
 flush privileges;
 create database shop;
 create table shop.numbers (n int primary key);
@@ -62,8 +60,9 @@ create user client;
 grant select, insert on shop.* to client;
 grant all on *.* to cluster identified by 'change-me';
 END
-  on db1 mariadb-install-db --user=mysql --skip-test-db --innodb-log-file-size=8M --extra-file="$lab/users.sql"
-  cp -a "$lab/db1/files/var/lib/mysql" "$lab/mysql"
+  on db1 rm -rf /var/lib/mysql
+  on db1 mariadb-install-db --user=mysql --skip-test-db --innodb-log-file-size=8M --extra-file=/tmp/users.sql
+  on db1 tar -c -C /var/lib mysql >"$lab/mysql.tar"
   for node in "${copies[@]}"; do
     on "$node" install -d -o mysql /var/log/mysql
     mariadb_settings "$node" | on "$node" tee /etc/mysql/mariadb.conf.d/90-cluster.cnf
@@ -75,8 +74,7 @@ END
 }
 
 mariadb_settings() { # node
-  printf '%s\n' '[mariadbd]' 'bind-address = 0.0.0.0' skip-name-resolve 'innodb_log_file_size = 8M' 'binlog_format = row' \
-    'tmpdir = /dev/shm'
+  printf '%s\n' '[mariadbd]' 'bind-address = 0.0.0.0' skip-name-resolve 'innodb_log_file_size = 8M' 'binlog_format = row'
   if [ "$target" = galera ]; then
     printf '%s\n' 'wsrep_on = on' 'wsrep_provider = /usr/lib/galera/libgalera_smm.so' "wsrep_node_address = 192.0.2.1${1#db}" \
       'wsrep_provider_options = gcache.size=16M' 'wsrep_cluster_address = gcomm://db1,db2,db3'
@@ -86,7 +84,7 @@ mariadb_settings() { # node
 }
 
 # From the first data. The primary still has all changes since.
-mariadb_rebuild() { on "$1" sh -ec "rm -rf /var/lib/mysql; cp -a '$lab/mysql' /var/lib/mysql"; }
+mariadb_rebuild() { on "$1" sh -ec 'rm -rf /var/lib/mysql; tar -x -C /var/lib' <"$lab/mysql.tar"; }
 mariadb_write() { mariadb_query "$vip" "insert into shop.numbers values ($1)"; }
 mariadb_rows() { mariadb_query "$1" 'select n from shop.numbers'; }
 mariadb_is_writable() { [ "$(on "$1" timeout 1 mariadb -NBe 'select @@read_only' 2>/dev/null)" = 0 ]; }

@@ -15,11 +15,11 @@ from processes import Group, run
 
 # They take most of a boot's time.
 MASKED = ["systemd-udev-trigger", "ifupdown-pre", "systemd-binfmt", "systemd-random-seed", "modprobe@"]
-MASKED_UNITS = [f"systemd.mask={unit}.service" for unit in MASKED]
 
 
 class Guest(Host):
     WORD = "guest"
+    MASKED_UNITS = [f"{unit}.service" for unit in MASKED]
 
     def __init__(self, lab, name, words):
         super().__init__(lab, name, words)
@@ -36,10 +36,15 @@ class Guest(Host):
             return
         self.require_kernel()
         self.shut_down()
-        run(*self.environment(), "unshare", "--mount", HERE / "machine", "write_image")
-        run("truncate", "--size=512M", self.folder / "sdb", self.lab.folder / "sdc")
+        self.write_image(own_disk="512M")
         self.on()
         self.wait()
+
+    def write_image(self, own_disk: str) -> None:
+        """From now on, the host boots its own kernel."""
+        run(*self.environment(), "unshare", "--mount", HERE / "machine", "write_image")
+        run("truncate", "--size", own_disk, self.folder / "sdb")
+        run("truncate", "--size=512M", self.lab.folder / "sdc")
 
     def require_kernel(self) -> None:
         if not shutil.which("linux.uml"):
@@ -48,13 +53,13 @@ class Guest(Host):
     def machine(self):
         if not self.image.exists():
             return super().machine()
-        return [*self.environment(), *self.boot_command()]
+        return [*self.environment(), *self.boot_command(), *(f"systemd.mask={unit}" for unit in self.MASKED_UNITS)]
 
     def boot_command(self) -> list[str | Path]:
         # A guest has one processor, and switches between its processes much faster when they share one of this machine's.
         processors = sorted(os.sched_getaffinity(0))
         processor = processors[list(self.lab.hosts).index(self.name) % len(processors)]
-        return [*f"taskset -c {processor} unshare --mount --pid --fork".split(), HERE / "machine", "boot_guest", *MASKED_UNITS]
+        return [*f"taskset -c {processor} unshare --mount --pid --fork".split(), HERE / "machine", "boot_guest"]
 
     def cut_power(self):
         super().cut_power()
@@ -66,9 +71,13 @@ class Guest(Host):
     def command(self, line):
         if not self.image.exists():
             return super().command(line)
+        return self.ssh(shlex.join([*LOGIN, "bash", "-c", "exec 2>&1\n" + line]))
+
+    def ssh(self, line: str, *overrides: str) -> list[str | Path]:
         self.sessions.path.mkdir(exist_ok=True)
         options = ["BatchMode=yes", "UserKnownHostsFile=../../system/root/.ssh/known_hosts", "UpdateHostKeys=no", "ConnectTimeout=30",
                    "KexAlgorithms=curve25519-sha256", "ServerAliveInterval=20", "ControlMaster=auto", "ControlPersist=600",
                    "ControlPath=ssh", "IdentityFile=../../system/root/.ssh/id_ed25519"]
-        ssh = ["env", "-C", self.folder, "ssh", "-q", "-F", "none", *("-o" + option for option in options), f"root@{self.addresses[-1]}"]
-        return self.sessions.command(*self.lab.in_router(*ssh, shlex.join([*LOGIN, "bash", "-c", "exec 2>&1\n" + line])))
+        flags = ["-o" + option for option in [*overrides, *options]]
+        ssh = ["env", "-C", self.folder, "ssh", "-q", "-F", "none", *flags, f"root@{self.addresses[-1]}"]
+        return self.sessions.command(*self.lab.in_router(*ssh, line))

@@ -4,7 +4,7 @@ import subprocess
 from pathlib import Path
 
 import debian
-from guest import MASKED_UNITS, Guest
+from guest import Guest
 from host import HERE
 from page import Failure
 
@@ -28,6 +28,7 @@ def fetch_kernel() -> None:
 class QemuGuest(Guest):
     WORD = "qemu"
     BOOT_SECONDS = 900
+    MASKED_UNITS = [*Guest.MASKED_UNITS, *UNUSED_UNITS]
 
     def require_kernel(self) -> None:
         if not (shutil.which("qemu-system-x86_64") and shutil.which("cpio")):
@@ -35,5 +36,4 @@ class QemuGuest(Guest):
         fetch_kernel()
 
     def boot_command(self) -> list[str | Path]:
-        masks = [*MASKED_UNITS, *(f"systemd.mask={unit}" for unit in UNUSED_UNITS)]
-        return ["unshare", "--pid", "--fork", HERE / "machine", "boot_qemu", KERNEL, *masks]
+        return ["unshare", "--pid", "--fork", HERE / "machine", "boot_qemu", KERNEL]

@@ -22,7 +22,7 @@ public sealed class CutOverTests : IDisposable
     public CutOverTests(ITestOutputHelper output)
     {
         _output = output;
-        _lab = new MachineLab(guests: 2, ("MACHINES_PACKAGES", Packages));
+        _lab = new MachineLab(guests: 2, packages: Packages);
         _setup = new Predecessors(_lab.Name);
     }
 

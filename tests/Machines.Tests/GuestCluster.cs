@@ -44,7 +44,7 @@ internal static class GuestCluster
             lab.Copy(guest, programFolder, program);
             lab.Copy(guest, "/etc/systemd/system", $"{program}.service");
             lab.Copy(guest, "/var/lib", folder[$"{guest}/{Unit}"]);
-            lab.Run(guest, $"systemctl enable --now {Unit}; sync");
+            lab.Run(guest, $"systemctl enable --now {Unit}; sync -f /");
         });
     }
 

@@ -8,17 +8,21 @@ namespace ClusterPortal.Machines.Tests;
 /// <summary>The guests of <c>./portal machines</c>, from their first boot until the test ends.</summary>
 internal sealed class MachineLab : IDisposable
 {
+    /// <summary>The services that clusters run. Each list of packages costs an installation of Debian, so tests share this one.</summary>
+    public const string ServicePackages = "rpm psmisc e2fsprogs apache2 haproxy nfs-common nfs-kernel-server";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private readonly PortalScript _portal;
 
-    /// <param name="environment">See <c>./portal machines help</c>.</param>
-    public MachineLab(int guests, params (string Name, string Value)[] environment)
-        : this($"cpm{Environment.ProcessId:x}n", guests, environment)
+    /// <param name="kernels">How many guests, from the first, boot a kernel. The others run in namespaces. All by default.</param>
+    /// <param name="hosts">Their names and further addresses. See <c>./portal machines help</c>.</param>
+    public MachineLab(int guests, int? kernels = null, string packages = "", int lifeSeconds = 1500, IEnumerable<string>? hosts = null)
+        : this($"cpm{Environment.ProcessId:x}n", guests, ("MACHINES_PACKAGES", packages), ("MACHINES_LIFE", $"{lifeSeconds}"))
     {
         try
         {
-            Must("up", guests);
+            Must("up", guests, ["--kernels", $"{kernels ?? guests}", .. hosts ?? []]);
         }
         catch
         {
@@ -31,17 +35,13 @@ internal sealed class MachineLab : IDisposable
     public MachineLab(string name, int guests, params (string Name, string Value)[] environment) =>
         (Name, Guests, _portal) = (name, [.. Enumerable.Range(1, guests)], new PortalScript(environment));
 
-    /// <summary>For a larger image, with the services that clusters run.</summary>
-    public static (string Name, string Value) WithServices { get; } =
-        ("MACHINES_PACKAGES", "rpm psmisc e2fsprogs apache2 nfs-common nfs-kernel-server");
-
     public static string Repository => PortalScript.Repository;
 
     public static string Cache { get; } =
         Environment.GetEnvironmentVariable("XDG_CACHE_HOME") ?? $"{Environment.GetEnvironmentVariable("HOME")}/.cache";
 
     /// <summary>The private key that lets root into every guest.</summary>
-    public static string SshKey { get; } = Path.Combine(Cache, "clusterportal-machines/key");
+    public string SshKey => Path.Combine(Cache, $"clusterportal-guides/labs/machines-{Name}/system/root/.ssh/id_ed25519");
 
     /// <summary>Of its network namespace; guest 1 is called this with a 1 appended.</summary>
     public string Name { get; }
@@ -62,12 +62,7 @@ internal sealed class MachineLab : IDisposable
 
     public void Copy(int guest, string folder, params string[] files) => Must("copy", guest, [.. files, folder]);
 
-    public void InstallFenceAgent(int guest)
-    {
-        // The first call starts the lab's power switch.
-        lock (_portal)
-            Must("fence", guest);
-    }
+    public void InstallFenceAgent(int guest) => Must("fence", guest);
 
     public void PowerOff(int guest) => Must("off", guest);
 

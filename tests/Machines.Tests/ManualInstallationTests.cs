@@ -26,16 +26,12 @@ public sealed class ManualInstallationTests : IDisposable
         (1, $"{Unit}_*_amd64.deb", "dpkg -i *.deb", $"dpkg -r {Unit}"),
     ];
 
-    private readonly MachineLab _lab = new(3, MachineLab.WithServices);
+    private readonly MachineLab _lab = new(3, kernels: 0, MachineLab.ServicePackages);
 
     [RootFact]
     public void The_packages_replace_it_without_moving_anything_and_can_be_removed()
     {
-        // That agent compiles itself, and user-mode Linux is too slow at mapping the code twice.
-        Parallel.ForEach(_lab.Guests, guest => _lab.Run(guest, $"""
-            {WebUnit()}
-            systemctl set-environment DOTNET_EnableWriteXorExecute=0
-            """));
+        Parallel.ForEach(_lab.Guests, guest => _lab.Run(guest, WebUnit()));
         _lab.StartAgents(Topology(_lab, Web), "CLUSTERPORTAL_FIRST_AGENT", "/usr/local/sbin");
         _lab.WaitForOwner(Vip, 1);
         _lab.Run(1, "systemd-run --quiet --unit addresses -p StandardOutput=file:/run/addresses ip monitor address");

@@ -4,7 +4,7 @@ namespace ClusterPortal.Machines.Tests;
 internal sealed class Predecessors(string lab)
 {
     public const string Packages = "keepalived heartbeat ldirectord pacemaker pacemaker-cli-utils corosync resource-agents "
-        + "psmisc apache2 nfs-common nfs-kernel-server fence-agents";
+        + "psmisc apache2 nfs-common nfs-kernel-server fence-agents e2fsprogs drbd-utils";
     public const string Vip = "10.77.0.50";
     public const string Backend = "10.99.0.2";
 

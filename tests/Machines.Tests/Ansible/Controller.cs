@@ -17,7 +17,7 @@ internal sealed class Controller(MachineLab lab, ITestOutputHelper output) : IDi
     {
         var began = Stopwatch.StartNew();
         var log = Ansible(exitCode, ["ansible-playbook", "-vvv", "--diff", "-i", $"{Files}/{inventory}", "clusterportal.ha." + playbook,
-            "--private-key", MachineLab.SshKey, .. options]);
+            "--private-key", lab.SshKey, .. options]);
         output.WriteLine($"{playbook} {string.Join(' ', options)} took {began.Elapsed}.");
         Assert.DoesNotMatch("cp_[0-9a-f]{32}_|node.sh --portal|a-secret-of-the-inventory", log); // the node command holds a token
         Assert.DoesNotMatch($"clusterportal-join-1:|{Convert.ToBase64String("clusterportal-join-1:"u8)}", log);

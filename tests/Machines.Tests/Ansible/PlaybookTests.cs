@@ -13,7 +13,7 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
     private static readonly string[] Names = ["lb1", "lb2", "web1", "web2"];
 
     private readonly SignedRepository _repository = new();
-    private readonly MachineLab _lab = new(4, ("MACHINES_LIFE", "2400"));
+    private readonly MachineLab _lab = new(4, kernels: 2, lifeSeconds: 2400, hosts: Names);
 
     private Controller Controller => field ??= new(_lab, output);
 
@@ -22,7 +22,7 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
     {
         using var web = new Child("ip", "netns", "exec", _lab.Name, "busybox", "httpd", "-f", "-p", "8000", "-h", _repository.Path);
         foreach (var guest in _lab.Guests)
-            _lab.Run(guest, $"name={Names[guest - 1]}\n{File.ReadAllText(Controller.Files + "/guest.sh")}");
+            _lab.Run(guest, File.ReadAllText(Controller.Files + "/guest.sh"));
         Controller.InstallCollection();
 
         Play(0, "deploy");

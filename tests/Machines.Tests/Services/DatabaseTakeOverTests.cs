@@ -50,8 +50,7 @@ public sealed class DatabaseTakeOverTests : IDisposable
 
     public DatabaseTakeOverTests(ITestOutputHelper output)
     {
-        Cluster = new(ExampleCluster.Example("drbd-postgresql"), output, image:
-            ("MACHINES_PACKAGES", "pacemaker pacemaker-cli-utils corosync resource-agents psmisc e2fsprogs fence-agents drbd-utils"));
+        Cluster = new(ExampleCluster.Example("drbd-postgresql"), output, packages: Predecessors.Packages, kernels: 2);
         _database = new(Cluster);
     }
 

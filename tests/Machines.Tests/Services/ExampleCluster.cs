@@ -12,12 +12,12 @@ internal sealed class ExampleCluster : ServiceCluster
 
     /// <param name="others">Guests without an agent.</param>
     public ExampleCluster(ClusterTopology topology, ITestOutputHelper output, (string Name, string Address)[]? others = null,
-        (string, string)? image = null)
+        string packages = MachineLab.ServicePackages, int? kernels = null)
         : base(output)
     {
         _hosts = [.. topology.Nodes.Select(n => (n.Name, n.Addresses[0].Address)), .. others ?? []];
         Topology = ForLab(topology);
-        Lab = new MachineLab(_hosts.Count, image ?? MachineLab.WithServices, ("MACHINES_LIFE", "7200"));
+        Lab = new MachineLab(_hosts.Count, kernels, packages, lifeSeconds: 7200, _hosts.Select(host => $"{host.Name}={host.Address}"));
         Ip("address", "add", "192.0.2.254/24", "dev", "eth0");
     }
 
@@ -42,20 +42,12 @@ internal sealed class ExampleCluster : ServiceCluster
 
     public override string? Try(string node, string line) => Lab.Try(GuestOf(node), line);
 
-    /// <summary>Names each guest, and runs its lines; all guests at once.</summary>
+    /// <summary>Runs the lines of all guests at once.</summary>
     public void Prepare(Func<string, string> lines) => Parallel.ForEach(_hosts, host =>
     {
         if (Topology.FenceDevices.Count > 0)
             Lab.InstallFenceAgent(GuestOf(host.Name));
-        Run(host.Name, $"""
-            echo {host.Name} >/etc/hostname
-            hostname {host.Name}
-            printf '{string.Concat(_hosts.Select(h => $"{h.Address} {h.Name}\\n"))}' >>/etc/hosts
-            printf 'iface eth0 inet static\n address {host.Address}/24\n' >>/etc/network/interfaces.d/eth0
-            ip address add {host.Address}/24 broadcast + dev eth0
-            {lines(host.Name)}
-            sync
-            """);
+        Run(host.Name, $"{lines(host.Name)}\nsync -f /");
     });
 
     public void Start()

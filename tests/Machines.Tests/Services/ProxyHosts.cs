@@ -8,7 +8,7 @@ internal sealed class ProxyHosts : IDisposable
 
     private const string Failed = "failed";
 
-    public MachineLab Lab { get; } = new(3, ("MACHINES_PACKAGES", "haproxy"));
+    public MachineLab Lab { get; } = new(3, kernels: 0, MachineLab.ServicePackages);
 
     public static string NameOf(int guest) => guest == Witness ? "witness" : $"lb{guest}";
 
@@ -24,7 +24,6 @@ internal sealed class ProxyHosts : IDisposable
             printf 'frontend web\n bind :80\n no log\n monitor-uri /health\n' >>/etc/haproxy/haproxy.cfg
             echo ' http-request return content-type text/plain string {NameOf(guest)}' >>/etc/haproxy/haproxy.cfg
             [ {guest} = {Witness} ] || systemctl enable --quiet --now haproxy
-            sync
             """));
     }
 
