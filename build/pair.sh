@@ -55,7 +55,8 @@ install_pair() {
   machines up "$pair_lab" 4 --kernels 2 "${named[@]}"
   for address in ${lan_addresses[client]} ${lan_addresses[gateway]}; do in_pair_lab ip address add "$address/24" dev eth0; done
   step "Installing the portal on web2, and the agent on each node"
-  machines copy "$pair_lab" "${guest_of[web2]}" "$programs"/packages/clusterportal{-server,}_*_amd64.deb "$root/build/demo/lvs-dr-pair" /root
+  machines copy "$pair_lab" "${guest_of[web2]}" "$programs"/packages/clusterportal{-server,}_*_amd64.deb \
+    "$root/build/demo/lvs-dr-pair" /root
   "$root/build/guide" run "$root/build/demo/packaged-pair.md" --lab "machines-$pair_lab" --from 'Start the web servers' </dev/null
   wait_for 300 in_pair_lab curl -sf -m 2 -o /dev/null "http://$pair_vip/lvs_testpage.html" ||
     fail "Nothing answers at $pair_vip. lvs-master says: $(on_guest lvs-master 'clusterportal-agent status' </dev/null)"
