@@ -27,7 +27,7 @@ soak_databases() { # agent or "all", faults, seed
 }
 
 soak_ledger() { # guide, draws, seed
-  soak_guides "guides/$1.md" --lab "$1"
+  test_guides "guides/$1.md" --lab "$1"
   "$root/build/ledger/run" "$1" "$@" </dev/null || fail "The lab still runs. To remove it: build/guide down $1"
   "$root/build/guide" down "$1"
 }

@@ -167,8 +167,8 @@ static_checks() {
   dotnet format whitespace --folder --verify-no-changes --include Agent/ Client/ Server/ Shared/ tests/ --exclude '**/obj/' '**/bin/'
   shellcheck --external-sources --check-sourced portal build/compose/{*,stand-ins/postgres}.sh Server/Install/node.sh build/lab/*
   shellcheck --external-sources .ci/run build/{install-packages,peer-layer,fresh-machine} build/guides/{machine,first-boot,guest-init}
-  shellcheck --external-sources --check-sourced build/databases/{run,boot,fence_lab,recording}
-  shellcheck build/empty-demo build/machines/{boot,qemu-root,client,arm64-init} build/ansible/roles/*/files/*.sh
+  shellcheck --external-sources --check-sourced build/databases/{run,recording}
+  shellcheck build/empty-demo build/demo/client build/guides/{arm64-init,numbered-setup} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
   shellcheck build/guides/rocky-files/*
   check_collection

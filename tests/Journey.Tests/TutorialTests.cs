@@ -8,7 +8,7 @@ public sealed class TutorialTests(ITestOutputHelper output)
 {
     private const string Cluster = "floating-ip";
 
-    /// <summary>The watchdog needs guests, so it is left to <c>./portal soak guides</c>.</summary>
+    /// <summary>The watchdog needs guests, so it is left to <c>./portal test tutorial.md</c>.</summary>
     [Fact]
     public async Task The_tutorial_works_as_written_and_so_does_the_installed_dashboard()
     {

@@ -27,7 +27,7 @@ internal static class GuestCluster
         string variable = "CLUSTERPORTAL_AGENT", string programFolder = "/usr/sbin")
     {
         var program = Environment.GetEnvironmentVariable(variable);
-        Assert.True(File.Exists(program), $"{variable} must name a published agent: use ./portal soak guests.");
+        Assert.True(File.Exists(program), $"{variable} must name a published agent: use ./portal test NAME.");
         using var folder = new TemporaryFolder();
         var keys = Samples.Keys();
         var guests = Enumerable.Range(1, topology.Nodes.Count).ToList();

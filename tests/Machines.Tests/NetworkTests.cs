@@ -3,7 +3,7 @@ using static ClusterPortal.Machines.Tests.GuestCluster;
 
 namespace ClusterPortal.Machines.Tests;
 
-/// <summary>Boots and the real network managers; run by <c>./portal soak guests</c>. One VIP lies on a VLAN over a bond.</summary>
+/// <summary>Boots and the real network managers; run by <c>./portal test NAME</c>. One VIP lies on a VLAN over a bond.</summary>
 public sealed class NetworkTests : IDisposable
 {
     private const string Vip = "10.77.7.50";
