@@ -127,10 +127,12 @@ make_qemu_kernel() { # folder
   mv -T "$new" "$1" 2>/dev/null || rm -rf "$new" # another run was first
 }
 
+last_processor() { grep -oP '^Cpus_allowed_list:.*\b\K\d+$' /proc/self/status; }
+
 # The tests that need ip_vs, all in one boot. Each prints its name when it ends, so that the log shows where a run stopped.
 # They take 10 to 15 minutes. As in the other projects, a test that hangs ends the run; the lab's own limit is for a kernel that hangs.
 lab_tests() { # folder for the trx file, filter
-  taskset -pc "$(processor_of_guest 1)" "$BASHPID" >/dev/null # user-mode Linux switches processes faster on one core
+  taskset -pc "$(last_processor)" "$BASHPID" >/dev/null # user-mode Linux switches processes faster on one core
   lab -t 1800 -o "$1" -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" "ROUTING_DAEMONS=${ROUTING_DAEMONS:-}" dotnet vstest \
     tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll \
     tests/Agent.Linux.Tests/bin/Release/net10.0/ClusterPortal.Agent.Linux.Tests.dll \

@@ -5,7 +5,7 @@ using static ClusterPortal.Lab.Tests.Pair.PairNetwork;
 
 namespace ClusterPortal.Lab.Tests;
 
-/// <summary>lvs-dr-pair with real agents, the timing of its ha.cf, and clients that stay. Run by <c>./portal test ExistingClient</c>.</summary>
+/// <summary>lvs-dr-pair with real agents, the timing of its ha.cf, and clients that stay.</summary>
 [Trait("Proof", "long")]
 public sealed class ExistingClientPairTests : IDisposable
 {

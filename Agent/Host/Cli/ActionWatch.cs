@@ -193,7 +193,7 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         }
     }
 
-    private void Conclude(Relocation move, ClusterView now, List<string> groups, bool isBlind)
+    private static void Conclude(Relocation move, ClusterView now, List<string> groups, bool isBlind)
     {
         if (isBlind)
         {
