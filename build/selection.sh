@@ -9,7 +9,7 @@ project_named() { test_projects | grep -ixF -e "${1%/}" -e "$1.Tests"; }
 sources_declaring() ( # name, projects
   cd "$root/tests" || exit
   [[ $1 =~ ^[A-Za-z0-9_.+]+$ ]] || return 0
-  candidates=$(grep -rlE --include='*.cs' --exclude-dir={bin,obj} '\[\w*(Fact|Theory)\b' "${@:2}" || true)
+  candidates=$(grep -rlE --include='*.cs' --exclude-dir={bin,obj} '\[\w*(Fact|Theory)\b|class \w+Tests\b' "${@:2}" || true)
   for part in ${1//[.+]/ }; do
     candidates=$(xargs -r grep -liE "(^namespace|class|public (async )?(void|Task)) [A-Za-z0-9_.]*$part" <<<"$candidates" || true)
   done
