@@ -38,7 +38,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
         var needs = new HostNeeds(addresses => ServiceAddresses.ResolveAll(addresses, host.Kernel), () => director.Unusable)
         {
             DirectorWaitsFor = director.FailbackWaitsFor,
-            NewVip = group => vips.Pair.LoneStart.ObstacleTo(group) ?? vips.New.ObstacleTo(group),
+            NewVip = group => vips.Pair.ObstacleTo(group) ?? vips.New.ObstacleTo(group),
         };
         Conditions = new(state.Node, host.Kernel, needs, state.Events, host.Time, state.Loop.Post)
         {

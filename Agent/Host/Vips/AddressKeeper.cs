@@ -181,6 +181,9 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
     internal void StopAnnouncing(IReadOnlyList<InterfaceAddress> addresses) =>
         _worker.Post(() => Find(addresses).ForEach(address => address.AnnounceAt = Instant.Never));
 
+    /// <summary>Fails the VIP's group, if the VIP is served. From any thread.</summary>
+    internal void GiveUp(InterfaceAddress address, Sentence reason) => _held.GetValueOrDefault(address)?.Service?.Lost(reason);
+
     public void Dispose()
     {
         _worker.Dispose();

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Vips;
 
@@ -13,6 +14,7 @@ internal sealed class PairEvidence : IDisposable
 
     private readonly AgentMemory _memory;
     private readonly ReportBoard _board;
+    private readonly AddresslessOwner _addressless;
 
     public PairEvidence(StatePart state, AddressKeeper keeper, AcceptedVips accepted)
     {
@@ -23,7 +25,8 @@ internal sealed class PairEvidence : IDisposable
             Ping = state.Host.Ping,
             PathWarnings = () => state.Loop.Current?.PathWarnings ?? [],
         };
-        SharedVips = new(keeper, new(node, kernel),
+        _addressless = new(node, kernel, keeper, state.Conditions.RaiseSoon);
+        SharedVips = new(keeper, new(node, kernel), _addressless,
             () => (board.Latest, memory.Topology) is ({ } report, { } topology) && PeerContact.IsLost(report, topology) ? topology : null);
         board.Published += report =>
         {
@@ -37,6 +40,8 @@ internal sealed class PairEvidence : IDisposable
     public SharedVips SharedVips { get; }
 
     public OtherClusters OtherClusters { get; } = new();
+
+    public VipObstacle? ObstacleTo(Group group) => _addressless.ObstacleTo(group) ?? LoneStart.ObstacleTo(group);
 
     /// <param name="newInUse">New VIPs with the MACs that answer. Nobody is told to remove one from a peer that serves it.</param>
     public IEnumerable<string> Warnings(IEnumerable<(IPAddress Vip, string Hardware)> newInUse)

@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// so none is sent until that half falls silent. Used by the thread of <see cref="DuplicateWatch"/>.
 /// </summary>
 /// <param name="aloneIn">The topology while <see cref="PeerContact.IsLost"/> holds; otherwise null.</param>
-internal sealed class SharedVips(AddressKeeper keeper, Claimants claimants, Func<ClusterTopology?> aloneIn)
+internal sealed class SharedVips(AddressKeeper keeper, Claimants claimants, AddresslessOwner addressless, Func<ClusterTopology?> aloneIn)
 {
     private readonly Dictionary<InterfaceAddress, Claimant> _shared = [];
     private volatile IReadOnlyList<(IPAddress, Claimant)> _claims = [];
@@ -43,6 +43,7 @@ internal sealed class SharedVips(AddressKeeper keeper, Claimants claimants, Func
         var isAlone = IsAlone;
         Reclaim([.. _shared.Keys.Where(vip => !isAlone || !keeper.Serves(vip))]);
         _claims = [.. _shared.Select(vip => (vip.Key.Address, vip.Value))];
+        addressless.Take(_shared, aloneIn());
     }
 
     private bool Note(InterfaceAddress vip, ILookup<IPAddress, PhysicalAddress> answers, ClusterTopology topology)
