@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Access;
@@ -97,11 +98,17 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
     public async Task AnnounceUndoAsync(RolloutProgress progress)
     {
         TellRolledBack(progress.Rollback);
-        if (run.CancelledBy is not null || _harm is null)
-            return;
-        portal.Events.Say(run.ClusterId, EventKind.RevisionRolledBack, EventSeverity.Warning,
-            ("revision", baseline.Revision.ToString(CultureInfo.InvariantCulture)), ("reason", Sentence.Text(_harm)));
-        await portal.Alert.SendAsync(run.ClusterId, run.Now, _harm.ToString());
+        if (_harm is not null)
+            await AnnounceAsync(_harm);
+    }
+
+    /// <summary>The portal that committed the rollback may have died before it told anybody.</summary>
+    public async Task AnnounceIfMissedAsync(RevisionInfo rollback)
+    {
+        var stored = await portal.History.PageAsync(
+            run.ClusterId, Cluster.Head.Name, new(Kind: EventKind.RevisionRolledBack), CancellationToken.None);
+        if (!RollbackTarget.Warnings(baseline.Revision, stored.Events).Any())
+            await AnnounceAsync(Sentence.Reported(rollback.Why));
     }
 
     public async Task<CommandResult> SendAsync(AgentCommand command)
@@ -132,6 +139,15 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
         foreach (var step in run.Now.Steps.Where(s => s.State == OperationState.Running))
             run.Step(step.Name, OperationState.RolledBack);
         run.Phase($"revision {number}", OperationState.Done, $"as revision {baseline.RollbackTarget()}");
+    }
+
+    private async Task AnnounceAsync(Sentence harm)
+    {
+        if (run.CancelledBy is not null)
+            return;
+        portal.Events.Say(run.ClusterId, EventKind.RevisionRolledBack, EventSeverity.Warning,
+            ("revision", baseline.Revision.ToString(CultureInfo.InvariantCulture)), ("reason", Sentence.Text(harm)));
+        await portal.Alert.SendAsync(run.ClusterId, run.Now, harm.ToString());
     }
 
     /// <summary>While the database is away the rollout pauses. The caller then watches the released nodes again.</summary>

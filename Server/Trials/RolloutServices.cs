@@ -8,4 +8,5 @@ namespace ClusterPortal.Server.Trials;
 
 /// <summary>The parts of the portal that a staged rollout uses.</summary>
 public sealed record RolloutServices(TopologyService Topologies, RevisionStore Revisions, OperationStore Operations, ClusterTurns Turns,
-    LiveClusters Live, ClusterLoader Loader, AgentCommands Agents, RollbackAlert Alert, PortalEvents Events, TimeProvider Time);
+    LiveClusters Live, ClusterLoader Loader, AgentCommands Agents, RollbackAlert Alert, PortalEvents Events, EventStore History,
+    TimeProvider Time);

@@ -65,6 +65,7 @@ public sealed class TrialService(RolloutServices portal, OperationRunner runner)
         if (await host.FindRollbackAsync() is { } rollback)
         {
             run.Tell(operation => operation with { Error = operation.Error ?? rollback.Why, MayCancel = false });
+            await host.AnnounceIfMissedAsync(rollback);
             progress = baseline.ProgressAfter(rollback.Number);
             if (portal.Time.GetUtcNow() - rollback.At > Rollout.LongestAbsence)
                 baseline = WithPinnedOwnersOnly(baseline);

@@ -75,7 +75,7 @@ internal static class TopologyCommands
         var (cluster, file) = ($"{current.Json["name"]}", TopologyFile.Edited(topology.ToJsonString()));
         var forecast = await ForecastAsync(session, cluster, file, current);
         if (session.Args.GetValue(Flags.DryRun))
-            Show(session, forecast, $"No changes: {cluster} has these settings already.");
+            Show(session, forecast, $"No changes: {cluster} has these settings already.", file: file);
         else if (forecast.Plan.Changes.Count == 0)
             Report(session, cluster, "unchanged", current.Json["revision"]);
         else

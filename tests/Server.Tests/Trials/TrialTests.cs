@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using ClusterPortal.Server.Tests.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -73,7 +74,9 @@ public sealed class TrialTests(PortalFixture portal)
         using var admin = portal.Admin();
         using var answer = await admin.PostAsync($"/api/v1/clusters/{_topology.Name}/revisions/2/rollback?dryRun=true", content: null);
 
-        Assert.Matches("This restores revision 2, .*no longer reach lb2", await answer.Content.ReadAsStringAsync());
+        var warning = JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["problems"]![0]!;
+        Assert.Equal("warning", (string?)warning["severity"]);
+        Assert.Matches("This restores revision 2, .*no longer reach lb2", (string?)warning["message"]);
     }
 
     /// <summary>The portal that began ends in the middle; agents stay with the other one.</summary>
@@ -93,9 +96,11 @@ public sealed class TrialTests(PortalFixture portal)
         Assert.All(agents, a => Assert.Equal([1, 2], a.Taken));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Suite", "extended")]
-    public async Task Another_portal_finishes_the_move_back_and_releases_its_pin()
+    public async Task Another_portal_finishes_the_move_back_and_releases_its_pin(bool isEventLost)
     {
         var etag = await portal.CreateAsync(_topology);
         await using var agents = await AgentsAsync(deafWith: 2);
@@ -113,7 +118,9 @@ public sealed class TrialTests(PortalFixture portal)
             };
         }
 
-        await portal.UntilAsync(_topology.Name, _ => pin == "lb1");
+        var status = await portal.UntilAsync(_topology.Name, s => pin == "lb1" && Announcements(s) == 1);
+        if (isEventLost)
+            await portal.SqlAsync($"DELETE FROM events WHERE cluster_id = '{status.Cluster.Id}' AND kind = 'revision-rolled-back'");
         await ((IAsyncLifetime)second).DisposeAsync();
         agents.ForEach(agent => agent.Owner = "lb1");
 
@@ -121,6 +128,9 @@ public sealed class TrialTests(PortalFixture portal)
         Assert.Equal(OperationState.RolledBack, ended.State);
         Assert.Equal(["vip has moved back to lb1."], ended.Findings);
         Assert.Null(pin);
+        await portal.UntilAsync(_topology.Name, s => Announcements(s) == (isEventLost ? 2 : 1)); // the memory keeps the deleted one
+
+        static int Announcements(ClusterStatus status) => status.RecentEvents.Count(e => e.Kind == EventKind.RevisionRolledBack);
     }
 
     /// <summary>An operator reaches every agent from every portal.</summary>
