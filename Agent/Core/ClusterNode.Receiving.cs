@@ -31,6 +31,27 @@ public sealed partial class ClusterNode
         return _quorum.Exclusive && (!_hadLease || _quorum.Quorate(_peers.Up.With(_cluster.Self)));
     }
 
+    private Consequence Accept(NodeInput input) => input switch
+    {
+        PacketReceived received => Receive(received),
+        InputBatch batch => AcceptAll(batch),
+        Tick when !_waits => Consequence.Lease,
+        _ => Consequence.Any,
+    };
+
+    private Consequence AcceptAll(InputBatch batch)
+    {
+        var widest = Consequence.None;
+        foreach (var input in batch.Inputs)
+        {
+            var follows = Accept(input);
+            if (follows > widest)
+                widest = follows;
+        }
+
+        return widest;
+    }
+
     /// <summary>Most packets repeat the previous one. They only renew the lease, which saves most of a node's work.</summary>
     private Consequence Receive(PacketReceived received)
     {

@@ -182,12 +182,7 @@ public sealed partial class ClusterNode
         NoticeLateness();
         // First, so that no input can extend a lease that has already ended.
         EndLeaseWhenDue();
-        var follows = input switch
-        {
-            PacketReceived received => Receive(received),
-            Tick => _waits ? Consequence.Any : Consequence.Lease,
-            _ => Consequence.Any,
-        };
+        var follows = Accept(input);
         if (follows == Consequence.Any || TimerHasExpired())
         {
             Take(input);

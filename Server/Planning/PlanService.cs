@@ -13,7 +13,7 @@ namespace ClusterPortal.Server.Planning;
 
 /// <summary>Finds the cluster and the draft of a request for a plan, and hands them to <see cref="RequestPlanner"/>.</summary>
 public sealed class PlanService(
-    TopologyService topologies, WhatIfService whatIf, ReadinessService readiness, EventStore events, LiveClusters live,
+    TopologyService topologies, WhatIfService whatIf, EventStore events, LiveClusters live,
     AgentCommands commands, Situations situations, OperationStore operations)
 {
     /// <param name="askNodes">Whether nodes may check the draft, and run agents for their metadata: only for an admin.</param>
@@ -40,7 +40,9 @@ public sealed class PlanService(
             return Answers.Ok(plan);
         plan = await For(there).PlanChangeAsync(plan, topology, askNodes, cancellationToken);
         var rollbacks = await AccessTo(there).EventsAsync(EventKind.RevisionRolledBack, cancellationToken);
-        return Answers.Ok(plan with { Notes = [.. RollbackTarget.Warnings(number, rollbacks).Select(Sentence.Text), .. plan.Notes] });
+        var warnings = RollbackTarget.Warnings(number, rollbacks)
+            .Select(warning => ValidationProblem.Of("", EventKind.RevisionRolledBack, warning, "warning"));
+        return Answers.Ok(plan with { Problems = [.. warnings, .. plan.Problems] });
     }
 
     public async Task<Answer<TopologyPlan>> PlanActionAsync(
@@ -71,7 +73,7 @@ public sealed class PlanService(
             : Outlook.Harmless;
     }
 
-    private PortalAccess AccessTo(LiveCluster cluster) => new(cluster, situations, topologies, events, whatIf, readiness, commands);
+    private PortalAccess AccessTo(LiveCluster cluster) => new(cluster, situations, topologies, events, whatIf, commands);
 
     /// <summary>The topology to which the operation returns if it is cancelled; null: it is no rollout that can be.</summary>
     private static ClusterTopology? Previous(LiveCluster cluster, Situation situation, Guid operation) =>

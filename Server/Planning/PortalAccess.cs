@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Operations.Planning;
-using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
@@ -13,7 +12,7 @@ namespace ClusterPortal.Server.Planning;
 /// <summary>A cluster as the portal has it: in PostgreSQL, in memory and on the agent hub.</summary>
 internal sealed class PortalAccess(
     LiveCluster cluster, Situations situations, TopologyService topologies, EventStore events, WhatIfService whatIf,
-    ReadinessService readiness, AgentCommands commands) : IClusterAccess
+    AgentCommands commands) : IClusterAccess
 {
     public INodeChannel Nodes => new HubChannel(cluster, commands);
 
@@ -28,8 +27,4 @@ internal sealed class PortalAccess(
         (await events.PageAsync(cluster.Head.Id, cluster.Head.Name, new(Kind: kind, Limit: EventStore.MaxPage), cancellationToken)).Events;
 
     public Task<T> PredictAsync<T>(Func<T> work, CancellationToken cancellationToken) => whatIf.AloneAsync(work, cancellationToken);
-
-    public async Task<(FailoverReadiness? Before, FailoverReadiness After)> AssessAsync(
-        Forecast change, IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken) => (change.Status.Readiness,
-        await readiness.AfterAsync(change.Status, change.Delta.Before, change.Delta.After, groups, cancellationToken));
 }

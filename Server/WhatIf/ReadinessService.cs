@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
 
@@ -30,12 +29,6 @@ public sealed class ReadinessService : IDisposable
             return readiness;
         }, cancellationToken);
     }
-
-    /// <summary>The readiness that a change would leave.</summary>
-    /// <param name="groups">Where the groups would run after it.</param>
-    public Task<FailoverReadiness> AfterAsync(ClusterStatus status, ClusterTopology before, ClusterTopology draft,
-        IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken) =>
-        AloneAsync(() => ReadinessCheck.After(status, before, draft, groups, cancellationToken), cancellationToken);
 
     internal static int Inputs(LiveCluster cluster)
     {

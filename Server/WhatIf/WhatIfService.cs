@@ -45,7 +45,7 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
     public Task<T> PredictAsync<T>(LiveCluster cluster, Func<Prediction, T> ask, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        return AloneAsync(() => ask(new Prediction(cluster.Snapshots.Now, cluster.Head.Topology)), cancellationToken);
+        return AloneAsync(() => ask(new Prediction(cluster.Snapshots.Now, cluster.Head.Topology, cancellationToken)), cancellationToken);
     }
 
     /// <summary>Runs work that makes predictions, while no other does.</summary>

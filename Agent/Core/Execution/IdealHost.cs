@@ -77,7 +77,7 @@ public abstract class IdealHost : IEffectHandler
     /// <summary>Runs it after the current step.</summary>
     protected abstract void Later(Action action);
 
-    protected void Answer(NodeInput result) => Later(() => Take(result));
+    protected virtual void Answer(NodeInput result) => Later(() => Take(result));
 
     private void Announce(ServedVips served)
     {

@@ -11,6 +11,8 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// <summary>The table of this node's groups, and what follows from their states. <see cref="GroupControl"/> starts and stops.</summary>
 internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
 {
+    private static readonly Comparer<LocalGroup> ByName = Comparer<LocalGroup>.Create((a, b) => string.CompareOrdinal(a.Name, b.Name));
+
     private readonly Dictionary<string, LocalGroup> _byName = new(StringComparer.Ordinal);
     private LocalGroup[] _all = [];
     private ImmutableArray<GroupEntry> _reports = [];
@@ -63,7 +65,8 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
         if (_byName.TryGetValue(name, out var group))
             return group;
         _byName.Add(name, group = new LocalGroup(name));
-        Sort();
+        var position = ~Array.BinarySearch(_all, group, ByName);
+        _all = [.. _all.AsSpan(0, position), group, .. _all.AsSpan(position)];
         return group;
     }
 
@@ -72,7 +75,7 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
         if (cluster.Group(group.Name) is not null)
             return;
         _byName.Remove(group.Name);
-        Sort();
+        _all = Array.FindAll(_all, other => other.Name != group.Name);
     }
 
     /// <summary>A peer reports a group as running that also runs here.</summary>
@@ -135,6 +138,4 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
         group.Resources.OfType<PrimaryResource>().Any(primary => clone.Resources.Any(resource => resource.Name == primary.Of));
 
     private static int Dispensability(LocalGroup group) => !group.Idle ? 0 : group.Report.FailCount > 0 ? 1 : 2;
-
-    private void Sort() => _all = [.. _byName.Values.OrderBy(group => group.Name, StringComparer.Ordinal)];
 }

@@ -135,7 +135,7 @@ public sealed record PingScoreChanged(short Score) : NodeInput
 /// <summary>What this node's conditions add up to, by group. A group that is not named is eligible.</summary>
 public sealed record ConditionsChanged(IReadOnlyDictionary<string, Eligibility> Groups) : NodeInput;
 
-/// <summary>Inputs other than packets and ticks that waited together. They cause one evaluation, not one for each of 255 groups.</summary>
+/// <summary>Inputs other than ticks that waited together. They cause one evaluation, not one for each of 255 groups.</summary>
 public sealed record InputBatch(IReadOnlyList<NodeInput> Inputs) : NodeInput;
 
 /// <summary>The agent shuts down: hand all groups over, then emit <see cref="HandoverDone"/>.</summary>

@@ -18,6 +18,9 @@ public sealed class Roster
 
     internal ReadOnlySpan<byte> Utf8(int node) => _onTheWire[node];
 
+    /// <summary>Whether each index means the same node in both.</summary>
+    internal bool Matches(Roster other) => _names.SequenceEqual(other._names);
+
     /// <summary>-1 when unknown.</summary>
     public int IndexOf(string name) => _names.IndexOf(name);
 

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -22,9 +21,4 @@ internal interface IClusterAccess
 
     /// <summary>Runs a prediction, which takes a processor for itself.</summary>
     Task<T> PredictAsync<T>(Func<T> work, CancellationToken cancellationToken);
-
-    /// <summary>The failover readiness before a change, if that is known, and after it.</summary>
-    /// <param name="groups">Where the groups would run after it.</param>
-    Task<(FailoverReadiness? Before, FailoverReadiness After)> AssessAsync(
-        Forecast change, IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken);
 }

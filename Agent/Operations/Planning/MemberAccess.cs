@@ -1,6 +1,4 @@
 using ClusterPortal.Agent.Operations.Editing;
-using ClusterPortal.Agent.Operations.Readiness;
-using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -26,12 +24,4 @@ internal sealed class MemberAccess(ClusterStatus status, ClusterTopology topolog
 
     public Task<T> PredictAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
         Task.Run(work, cancellationToken).WaitAsync(cancellationToken);
-
-    public Task<(FailoverReadiness? Before, FailoverReadiness After)> AssessAsync(
-        Forecast change, IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken)
-    {
-        var after = ReadinessCheck.After(status, change.Delta.Before, change.Delta.After, groups, cancellationToken);
-        var before = after.Risks.Count == 0 ? null : ReadinessCheck.Of(status, status.Topology, cancellationToken: cancellationToken);
-        return Task.FromResult((before, after));
-    }
 }

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
@@ -61,7 +62,8 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
     }
 
     public async Task<Outlook> OutlookAsync(Forecast forecast, CancellationToken cancellationToken) =>
-        forecast.WithoutPrediction() ?? (await cluster.PredictAsync(forecast.Predict, cancellationToken)).Outlook;
+        forecast.WithoutPrediction()
+        ?? (await cluster.PredictAsync(() => forecast.Predict(cancellationToken), cancellationToken)).Outlook;
 
     private static Forecast ForecastOf(Situation situation, OperationRequest request, ActionPlan action) =>
         action.WholeChange is { } change
@@ -75,7 +77,7 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
             CancellationToken cancellationToken)
     {
         var (status, before, after) = (forecast.Status, forecast.Delta.Before, forecast.Delta.After);
-        var (outcome, outlook) = await cluster.PredictAsync(forecast.Play, cancellationToken);
+        var (outcome, outlook) = await cluster.PredictAsync(() => forecast.Play(cancellationToken), cancellationToken);
         var removal = new RemovalReview(status, before, after, status.At);
         var planner = new ChangePlanner(removal.Status, before, after, outcome, removal.Correct(outcome.Answer.Groups));
         var timing = before.Timing == after.Timing ? null
@@ -102,13 +104,25 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
             Moves = planner.Moves(),
             Hurt = planner.Hurt(),
             Timing = timing,
-            Readiness = isEdit && await cluster.AssessAsync(forecast, outcome.Answer.Groups, cancellationToken) is var (now, then)
-                ? Standing.Mark(then, now) : null,
+            Readiness = isEdit ? await AssessAsync(forecast, outcome.Answer.Groups, cancellationToken) : null,
             Notes = [.. Unfinished(status, draft is not null && refusal is null), .. outcome.Answer.Notes, .. planner.Restarts(),
                 .. Unstaged(staging), .. TimingNotes.LongLeases(timing), .. plan.Notes, .. AnycastNotes.Of(before, after),
                 .. VirtualMacNotes.Of(before, after), .. ConntrackNotes.Of(before, after), .. Drains.Notes(planner.Hurt(), after),
                 .. Disturbed(situation.Status)],
         };
+    }
+
+    /// <param name="groups">Where the groups would run after the change.</param>
+    private Task<FailoverReadiness> AssessAsync(Forecast change, IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken)
+    {
+        return cluster.PredictAsync(Assess, cancellationToken);
+
+        FailoverReadiness Assess()
+        {
+            var after = ReadinessCheck.After(change.Status, change.Delta.Before, change.Delta.After, groups, cancellationToken);
+            var known = change.Status.Readiness?.Risks ?? ReadinessCheck.RisksNow(change.Status, after.Risks, cancellationToken);
+            return Standing.Mark(after, known);
+        }
     }
 
     private static IEnumerable<string> Unfinished(ClusterStatus status, bool isSaved) => isSaved && status.StagedFrom is not null

@@ -13,10 +13,9 @@ internal static class Standing
         return problems.Select(problem => known.Contains((problem.Code, problem.Message)) ? problem with { Standing = true } : problem);
     }
 
-    public static FailoverReadiness Mark(FailoverReadiness after, FailoverReadiness? before) => after with
+    public static FailoverReadiness Mark(FailoverReadiness after, IReadOnlyList<ReadinessRisk> before) => after with
     {
-        Risks = [.. after.Risks.Select(risk => before?.Risks.Any(known => Covers(known, risk)) == true
-            ? risk with { Standing = true } : risk)],
+        Risks = [.. after.Risks.Select(risk => before.Any(known => Covers(known, risk)) ? risk with { Standing = true } : risk)],
     };
 
     private static bool Covers(ReadinessRisk known, ReadinessRisk risk) =>

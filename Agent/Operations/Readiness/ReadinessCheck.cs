@@ -27,6 +27,9 @@ public sealed class ReadinessCheck
         _groups = [.. EnabledResources.Of(topology).Groups.Where(g => !g.Disabled && g.Resources.Count > 0)];
     }
 
+    /// <value>By the kind of a failure and the name of its node or path: whether to simulate it.</value>
+    private Func<string, string, bool> IsWanted { get; init; } = (_, _) => true;
+
     public static FailoverReadiness Of(
         ClusterStatus status, ClusterTopology topology, long mostSteps = MostSteps, CancellationToken cancellationToken = default)
     {
@@ -46,8 +49,23 @@ public sealed class ReadinessCheck
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(draft);
-        return new ReadinessCheck(DraftStatus.Of(status, before, draft, groups), draft, MostSteps / 3).Run(_ => false, cancellationToken);
+        var check = new ReadinessCheck(DraftStatus.Of(status, before, draft, groups), draft, StepsInPlan(draft));
+        return check.Run(_ => false, cancellationToken);
     }
+
+    /// <summary>The present risks, as far as a plan needs them to tell which of its own are new.</summary>
+    internal static IReadOnlyList<ReadinessRisk> RisksNow(
+        ClusterStatus status, IReadOnlyList<ReadinessRisk> ofPlan, CancellationToken cancellationToken)
+    {
+        var check = new ReadinessCheck(status, status.Topology, StepsInPlan(status.Topology))
+        {
+            IsWanted = (failure, name) => ofPlan.Any(risk => risk.Failure == failure && risk.Name == name),
+        };
+        return check.Run(_ => false, cancellationToken).Risks;
+    }
+
+    /// <summary>An operator waits for a plan, so it gets about two seconds. Each 32 groups make a step dearer by its basic cost.</summary>
+    private static long StepsInPlan(ClusterTopology topology) => MostSteps / 3 / (1 + (topology.Groups.Count / 32));
 
     private FailoverReadiness Run(Func<Group, bool> isStopped, CancellationToken cancellationToken)
     {
@@ -82,6 +100,8 @@ public sealed class ReadinessCheck
 
     private bool LoseNode(string node, CancellationToken cancellationToken)
     {
+        if (!IsWanted(ReadinessRisk.Node, node))
+            return false;
         if (Simulate(node, [], cancellationToken) is not { } outcome)
             return false;
         Judge(outcome, ReadinessRisk.Node, node, group => ReadinessReasons.ForNode(_status, _topology, outcome, node, group));
@@ -103,6 +123,8 @@ public sealed class ReadinessCheck
 
     private bool LosePath(HeartbeatPath path, CancellationToken cancellationToken)
     {
+        if (!IsWanted(ReadinessRisk.Path, path.Name))
+            return false;
         var cuts = PathLoss.Cuts(_status, _topology, path);
         if (cuts.Count == 0)
             return true;
@@ -119,7 +141,7 @@ public sealed class ReadinessCheck
         cancellationToken.ThrowIfCancellationRequested();
         if (_stepsLeft <= 0)
             return null;
-        var outcome = new Prediction(_status, _topology).Lose(node, cuts);
+        var outcome = new Prediction(_status, _topology, cancellationToken).Lose(node, cuts);
         _stepsLeft -= outcome.Steps;
         if (!outcome.IsWhole)
             return null;

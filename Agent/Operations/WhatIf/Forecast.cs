@@ -39,22 +39,22 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
     public Outlook? WithoutPrediction() => delta.ChangesCluster || IsForAgents(action) || OtherCopies is not null ? null
         : new(new ImpactList(ClusterView.Of(status), delta, review, fast: null, slow: null) { IsAhead = IsAhead }.All(), Caveats: []);
 
-    public (WhatIfAnswer Predicted, Outlook Outlook) Predict()
+    public (WhatIfAnswer Predicted, Outlook Outlook) Predict(CancellationToken cancellationToken = default)
     {
-        var (outcome, outlook) = Play();
+        var (outcome, outlook) = Play(cancellationToken);
         return (outcome.Answer, outlook);
     }
 
-    public (ChangeOutcome Outcome, Outlook Outlook) Play()
+    public (ChangeOutcome Outcome, Outlook Outlook) Play(CancellationToken cancellationToken = default)
     {
         var view = ClusterView.Of(status);
-        var (fast, impacts) = Interruptions(view, joining: []);
+        var (fast, impacts) = Interruptions(view, joining: [], cancellationToken);
         var groups = fast.Answer.Groups.Select(group => impacts.IsTimed(Served.Group(group.Group)) ? group : group with { GapMs = null });
         var (all, notes) = (impacts.All(), fast.Answer.Notes.Concat(DelayedFailbacks(fast.Answer)));
         var final = fast;
         if (Joining(view) is [_, ..] joining)
         {
-            (final, var joined) = Interruptions(view, joining);
+            (final, var joined) = Interruptions(view, joining, cancellationToken);
             if (joined.All() is var then && then.Any(impact => joining.Contains(impact.To!)))
             {
                 all = WithJoining(all, then);
@@ -63,16 +63,17 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
         }
 
         var side = new SideEffects(view, delta, action);
-        var later = Later?.Predict().Outlook.Impacts.Where(impact => impact.Effect is ImpactEffect.Stop or ImpactEffect.Fence) ?? [];
-        all = [.. side.Fencing(fast).Concat(later).Concat(all).Concat(OtherCopies?.Predict().Outlook.Impacts ?? [])
+        var later = Later?.Predict(cancellationToken).Outlook.Impacts
+            .Where(impact => impact.Effect is ImpactEffect.Stop or ImpactEffect.Fence) ?? [];
+        all = [.. side.Fencing(fast).Concat(later).Concat(all).Concat(OtherCopies?.Predict(cancellationToken).Outlook.Impacts ?? [])
             .DistinctBy(impact => (impact.Kind, impact.Subject))];
         var caveats = new Caveats(view, delta, review);
         return (fast with { Answer = fast.Answer with { Groups = [.. groups], Notes = [.. notes] } },
-            new(all, [.. caveats.All(fast, all), .. OfRollback(caveats, all)]) { Latent = side.Latent(final) });
+            new(all, [.. caveats.All(fast, all), .. OfRollback(caveats, all, cancellationToken)]) { Latent = side.Latent(final) });
     }
 
     /// <summary>A running group outlasts a lost node or a maintenance, but the same group may be unable to start.</summary>
-    private IEnumerable<string> OfRollback(Caveats caveats, IReadOnlyList<Impact> impacts)
+    private IEnumerable<string> OfRollback(Caveats caveats, IReadOnlyList<Impact> impacts, CancellationToken cancellationToken)
     {
         var stopped = impacts.Where(impact => impact.Effect == ImpactEffect.Stop).Select(impact => impact.Group).ToList();
         var view = ClusterView.Of(status);
@@ -82,7 +83,7 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
         if (stopped.Count == 0 || isWhole || action is not null || !delta.ChangesCluster
             || delta.Before.Nodes.Any(old => delta.After.Nodes.All(node => node.Name != old.Name)))
             return [];
-        var rollback = Start(joining: []).Rollback(WithoutDelays(delta.After), Hosts(TimeSpan.Zero));
+        var rollback = Start(joining: [], cancellationToken).Rollback(WithoutDelays(delta.After), Hosts(TimeSpan.Zero));
         return rollback.IsWhole ? caveats.OfRollback(rollback, stopped).Take(ProblemLimits.Most) : [];
     }
 
@@ -108,11 +109,13 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
             .DistinctBy(impact => (impact.Kind, impact.Subject))];
     }
 
-    private (ChangeOutcome Fast, ImpactList Impacts) Interruptions(ClusterView view, IReadOnlyList<string> joining)
+    private (ChangeOutcome Fast, ImpactList Impacts) Interruptions(
+        ClusterView view, IReadOnlyList<string> joining, CancellationToken cancellationToken)
     {
         var hosts = Hosts(untimed: TimeSpan.Zero);
-        var fast = Play(hosts, joining);
-        return (fast, new(view, delta, review, fast, hosts.HasGuessed ? Play(Hosts(Slow), joining) : fast) { IsAhead = IsAhead });
+        var fast = Play(hosts, joining, cancellationToken);
+        var slow = hosts.HasGuessed ? Play(Hosts(Slow), joining, cancellationToken) : fast;
+        return (fast, new(view, delta, review, fast, slow) { IsAhead = IsAhead });
     }
 
     /// <summary>A failback may be delayed for days, which no prediction can play. Its downtime is the same without the delay.</summary>
@@ -149,12 +152,13 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
             Untimed = untimed
         };
 
-    private ChangeOutcome Play(KnownHosts hosts, IReadOnlyList<string> joining) =>
-        Start(joining).Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);
+    private ChangeOutcome Play(KnownHosts hosts, IReadOnlyList<string> joining, CancellationToken cancellationToken) =>
+        Start(joining, cancellationToken)
+            .Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);
 
-    private Prediction Start(IReadOnlyList<string> joining) =>
+    private Prediction Start(IReadOnlyList<string> joining, CancellationToken cancellationToken) =>
         new Prediction(Running is null ? status : status with { Topology = Running },
-            WithoutDelays(Running is null ? delta.Before : EnabledResources.Of(Running)))
+            WithoutDelays(Running is null ? delta.Before : EnabledResources.Of(Running)), cancellationToken)
         { Joining = joining }
             .After(Running is null ? null : WithoutDelays(delta.Before), Admitted);
 }

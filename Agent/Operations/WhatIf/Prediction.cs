@@ -34,7 +34,8 @@ public sealed class Prediction
 
     /// <param name="status">How the cluster stands.</param>
     /// <param name="topology">The one that the nodes run, with its secrets or without.</param>
-    public Prediction(ClusterStatus status, ClusterTopology topology)
+    /// <param name="cancellationToken">Also ends the questions that are asked of this prediction.</param>
+    public Prediction(ClusterStatus status, ClusterTopology topology, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(topology);
@@ -46,7 +47,7 @@ public sealed class Prediction
 
         (_status, _topology, _due) = (status, topology, topology);
         _owners = topology.Groups.ToDictionary(g => g.Name, g => RunnerOf(g.Name), StringComparer.Ordinal);
-        _cluster = new(Pinned(), [.. topology.Nodes.Select(n => (n.Name, ReportOf(n.Name)))], new(status, topology));
+        _cluster = new(Pinned(), [.. topology.Nodes.Select(n => (n.Name, ReportOf(n.Name)))], new(status, topology), new(cancellationToken));
         _cutsNow = CutsNow();
         TellPings(topology, []);
         _cluster.Settle();
@@ -67,8 +68,8 @@ public sealed class Prediction
         foreach (var node in _cluster.Nodes)
         {
             // An owner goes on standby only now, because it keeps its groups while they are unmanaged or it is in maintenance.
-            node.Take(new StandbyChanged(ReportOf(node.Name)?.Membership.Standby == true, By: ""));
-            node.Take(new FailuresKnown(ReportOf(node.Name)?.Groups ?? []));
+            var standby = new StandbyChanged(ReportOf(node.Name)?.Membership.Standby == true, By: "");
+            node.Take(new InputBatch([standby, new FailuresKnown(ReportOf(node.Name)?.Groups ?? [])]));
         }
 
         _cluster.Settle();

@@ -27,8 +27,10 @@ internal sealed class VirtualCluster
     private ulong _incarnations;
 
     /// <param name="nodes">Each with its last report if there is one.</param>
-    public VirtualCluster(ClusterTopology topology, IReadOnlyList<(string Name, NodeReport? Report)> nodes, KnownHosts hosts)
+    public VirtualCluster(
+        ClusterTopology topology, IReadOnlyList<(string Name, NodeReport? Report)> nodes, KnownHosts hosts, VirtualTime time)
     {
+        Time = time;
         (_topology, Serving, Hosts) = (topology, new(Time), hosts);
         _brokenDevices = [.. nodes.SelectMany(n => (n.Report?.FenceDevices ?? []).Where(f => !f.Ok).Select(f => (n.Name, f.Device)))];
         _longestWatchdogMs = nodes.Max(n => n.Report?.WatchdogMs) ?? 0;
@@ -36,7 +38,7 @@ internal sealed class VirtualCluster
             Add(name, report);
     }
 
-    public VirtualTime Time { get; } = new();
+    public VirtualTime Time { get; }
 
     public IReadOnlyList<VirtualNode> Nodes => _nodes;
 
@@ -172,14 +174,15 @@ internal sealed class VirtualCluster
             Run(deadtime);
     }
 
-    public void Send(VirtualNode from, byte[] packet)
+    public void Send(VirtualNode from, Heartbeat packet) => Time.After(Latency, () =>
     {
-        foreach (var to in Nodes)
+        Time.Spend(_nodes.Count);
+        foreach (var to in _nodes)
         {
             if (to != from && to.IsOn && !_cuts.Contains((from.Name, to.Name)))
-                Time.After(Latency, () => { if (!_cuts.Contains((from.Name, to.Name))) to.Hear(packet); });
+                to.Hear(packet, from);
         }
-    }
+    });
 
     /// <summary>
     /// The node's first fence level whose devices pass their checks succeeds a second after its delay, unless the node that asked is off

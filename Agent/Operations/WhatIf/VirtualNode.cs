@@ -17,10 +17,11 @@ internal sealed class VirtualNode : IdealHost
     private readonly VirtualCluster _cluster;
     private readonly ClusterNode _core;
     private readonly List<Effect> _effects = [];
-    private readonly byte[] _buffer = new byte[HeartbeatCodec.MaxLength];
+    private readonly List<NodeInput> _inbox = [];
     private readonly Dictionary<string, GroupState> _groups = new(StringComparer.Ordinal);
     private readonly VirtualConditions _conditions;
-    private int _timer;
+    private byte[]? _buffer;
+    private Instant _timerAt = Instant.Never;
 
     public VirtualNode(VirtualCluster cluster, NodeStart start)
     {
@@ -52,8 +53,6 @@ internal sealed class VirtualNode : IdealHost
     {
         if (!IsOn)
             return;
-        if (input is GroupResult result)
-            Set(result.Group, result.State);
         _core.Step(_conditions.Take(input), Now, _effects);
         var effects = _effects.ToArray();
         _effects.Clear();
@@ -62,14 +61,15 @@ internal sealed class VirtualNode : IdealHost
         Arm();
     }
 
-    public void Hear(byte[] packet)
+    /// <summary>Nodes with equal rosters share a heartbeat. For any other, the codec translates the indexes, as on a real network.</summary>
+    public void Hear(Heartbeat packet, VirtualNode sender)
     {
-        if (IsOn && HeartbeatCodec.Decode(packet, _core.Roster, out _) is { } heard)
-            Take(new PacketReceived(heard, Path: 0));
+        var heard = _core.Roster.Matches(sender._core.Roster) ? packet : Translate(packet, sender._core.Roster);
+        if (heard is not null)
+            Collect(new PacketReceived(heard, Path: 0));
     }
 
-    public override void Handle(SendHeartbeat effect) =>
-        _cluster.Send(this, _buffer[..HeartbeatCodec.Encode(effect.Packet, _core.Roster, _buffer)]);
+    public override void Handle(SendHeartbeat effect) => _cluster.Send(this, effect.Packet);
 
     public override void Handle(StopGroup effect)
     {
@@ -113,6 +113,34 @@ internal sealed class VirtualNode : IdealHost
 
     protected override void Later(Action action) => _cluster.Time.After(Moment, action);
 
+    protected override void Answer(NodeInput result) => Later(() => Collect(result));
+
+    private Heartbeat? Translate(Heartbeat packet, Roster ofSender)
+    {
+        _buffer ??= new byte[HeartbeatCodec.MaxLength];
+        var length = HeartbeatCodec.Encode(packet, ofSender, _buffer);
+        return HeartbeatCodec.Decode(_buffer.AsSpan(0, length), _core.Roster, out _);
+    }
+
+    /// <summary>The inputs of one instant are one step. Otherwise each of 255 results and 63 packets would evaluate every group.</summary>
+    private void Collect(NodeInput input)
+    {
+        if (!IsOn)
+            return;
+        if (input is GroupResult result)
+            Set(result.Group, result.State);
+        if (_inbox.Count == 0)
+            _cluster.Time.After(TimeSpan.Zero, TakeCollected);
+        _inbox.Add(input);
+    }
+
+    private void TakeCollected()
+    {
+        var batch = new InputBatch([.. _inbox]);
+        _inbox.Clear();
+        Take(batch);
+    }
+
     private void Note(Served what, Resource resource, bool serves)
     {
         if (_cluster.Serving.Set(what, Name, serves))
@@ -123,9 +151,20 @@ internal sealed class VirtualNode : IdealHost
 
     private void Arm()
     {
-        var mine = ++_timer;
-        if (_core.NextDeadline != Instant.Never)
-            _cluster.Time.After(_core.NextDeadline - Now, () => { if (mine == _timer) Take(Tick.Instance); });
+        var deadline = _core.NextDeadline;
+        if (deadline == _timerAt)
+            return;
+        _timerAt = deadline;
+        if (deadline != Instant.Never)
+            _cluster.Time.After(deadline - Now, () => Expire(deadline));
+    }
+
+    private void Expire(Instant deadline)
+    {
+        if (deadline != _timerAt)
+            return;
+        _timerAt = Instant.Never;
+        Take(Tick.Instance);
     }
 
     private void Set(string group, GroupState state)

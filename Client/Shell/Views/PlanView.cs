@@ -34,6 +34,7 @@ internal static class PlanView
         .. plan.Nodes.SelectMany(node => node.Steps.Select(step => $"{node.Node}: {step.Command}")),
         .. Risks(plan).Where(risk => withStanding || risk.Standing != true)
             .Select(risk => $"{(risk.Standing == true ? "Standing risk" : "Risk")}: {risk.Message} {risk.Remedy}"),
+        .. Unsimulated(plan.Readiness),
         .. plan.Notes.Select(note => "Note: " + note),
     ];
 
@@ -50,6 +51,12 @@ internal static class PlanView
     }
 
     private static IReadOnlyList<ReadinessRisk> Risks(TopologyPlan plan) => plan.Readiness?.Risks ?? [];
+
+    private static IEnumerable<string> Unsimulated(FailoverReadiness? readiness)
+    {
+        if (readiness is { Word: not FailoverReadiness.NoGroups } && readiness.Checked < readiness.Failures)
+            yield return $"Note: The cluster is large, so the plan simulated {readiness.Checked} of {readiness.Failures} single failures.";
+    }
 
     private static string Move(PlannedMove move) => move switch
     {

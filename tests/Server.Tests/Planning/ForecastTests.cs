@@ -116,7 +116,7 @@ public sealed class ForecastTests
         var now = ReadinessCheck.Of(Pictures.Healthy(Topology, "lb1"), Topology) with { Risks = [known] };
         var after = now with { Risks = [known with { Affected = ["a"], Message = "a stops" }, known with { Affected = ["a", "c"] }] };
 
-        Assert.Equal([true, null], Standing.Mark(after, now).Risks.Select(risk => risk.Standing));
+        Assert.Equal([true, null], Standing.Mark(after, now.Risks).Risks.Select(risk => risk.Standing));
     }
 
     [Fact]
