@@ -31,6 +31,7 @@ usage: ./portal bench VERB
                    count failed requests after a real server loses power, beside keepalived, in the lab
   memory [MINUTES] watch the agent's memory under 100 HTTPS checks a second (default: 60 minutes)
   up               time the phases of "up" in a fresh clone with an empty NuGet cache
+  scale [ROW]      measure plan, apply, status and the Status page at a usual size and at ten times that
   import           measure the import and export of 5,000 services
   dashboard [N...] measure event latency, cost and page size with N open dashboards (default: 1, 50 and 200)
   portal [ROW...] [--agents 5000] [--protocol current|released] [--peer CHECKOUT]
@@ -43,7 +44,7 @@ bench() {
   case ${1:-help} in
     help | -h | --help) bench_usage ;;
     all | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      reliability | active-active | packets | throughput | import | dashboard | portal | memory | up)
+      reliability | active-active | packets | throughput | import | dashboard | portal | memory | up | scale)
       if [[ $1 =~ ^(routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
     *) bench_usage >&2; fail "There is no verb \"bench $1\"." ;;
@@ -159,6 +160,14 @@ bench_portal() { # [ROW...] [OPTION...]
   for server in "$release/server-$host_arch/ClusterPortal.Server" ${peer:+"$programs/peer/ClusterPortal.Server.dll"}; do
     dotnet "$benchmarks" portal "$server" "${options[@]}"
   done
+}
+
+bench_scale() { # [ROW]
+  prepare_bench
+  install_packages "postgresql|the portal's own database|has_postgresql"
+  release_program server "$host_arch"
+  dotnet "$benchmarks" scale-node "${1:-}"
+  dotnet "$benchmarks" scale-portal "$release/server-$host_arch/ClusterPortal.Server" "${1:-}"
 }
 
 # Files of 5,000 services read and written, without a portal.

@@ -50,6 +50,7 @@ public sealed partial class ClusterNode
     private readonly Polls _polls;
     private readonly PromptGrants _promptGrants;
     private readonly Counters _counters = new();
+    private readonly GroupStake _stakes = new();
     private readonly Func<int, int> _stakeOf;
     private readonly Func<int, bool> _acceptedBy;
     private readonly uint _boot;
@@ -369,16 +370,11 @@ public sealed partial class ClusterNode
 
     private int StakeOf(int member)
     {
+        if (member != _cluster.Self)
+            return _stakes.OfPeer(member, _peers[member].Last!.Groups);
         var stake = 0;
-        if (member == _cluster.Self)
-        {
-            foreach (var group in _groups.Table.All)
-                stake += GroupStake.Of(group.State);
-            return stake;
-        }
-
-        foreach (ref readonly var report in _peers[member].Last!.Groups.AsSpan())
-            stake += GroupStake.Of(report.State);
+        foreach (var group in _groups.Table.All)
+            stake += GroupStake.Of(group.State);
         return stake;
     }
 

@@ -10,6 +10,7 @@ using ClusterPortal.Benchmarks.Ipvs;
 using ClusterPortal.Benchmarks.Probes;
 using ClusterPortal.Benchmarks.Reliability;
 using ClusterPortal.Benchmarks.Routed;
+using ClusterPortal.Benchmarks.Scale;
 using ClusterPortal.Benchmarks.Soak;
 using ClusterPortal.Benchmarks.Traffic;
 
@@ -32,6 +33,12 @@ switch (args)
         return 0;
     case ["portal", var program, .. var options]:
         return await FleetBenchmark.RunAsync(program, options);
+    case ["scale-node", var row]:
+        NodeScaleBenchmark.Run(row);
+        return 0;
+    case ["scale-portal", var program, var row]:
+        await PortalScaleBenchmark.RunAsync(program, row);
+        return 0;
     case ["checks"]:
         ChecksBenchmark.Run();
         return 0;

@@ -14,7 +14,6 @@ namespace ClusterPortal.Benchmarks.Dashboard;
 internal sealed class DashboardBenchmark(Uri portal, string token, int process, IReadOnlyList<int> dashboards) : IAsyncDisposable
 {
     private const int Sights = 50;
-    private const string Person = "bench";
     private const string Followed = "bench-followed";
     private const string Large = "bench-large";
 
@@ -43,7 +42,7 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
         foreach (var node in followed.Nodes)
             _nodes.Add(await PlayedNode.StartAsync(portal, _http, followed, node.Name, cancellationToken));
 
-        var cookie = await SignInAsync(cancellationToken);
+        var cookie = await BenchUser.SignInAsync(_http, _person, cancellationToken);
         _person.DefaultRequestHeaders.Add("Cookie", cookie);
         await using var browser = await Browser.StartAsync(portal, cookie);
         await MeasurePagesAsync(browser);
@@ -137,19 +136,6 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
           return Math.round(list.scrollHeight / list.querySelector('tbody tr:nth-child(2)').offsetHeight);
         }
         """);
-
-    private async Task<string> SignInAsync(CancellationToken cancellationToken)
-    {
-        var password = Guid.NewGuid().ToString();
-        using var person = new HttpRequestMessage(HttpMethod.Put, $"users/{Person}") { Content = JsonContent.Create(new { role = Roles.Admin, password }) };
-        person.Headers.IfNoneMatch.Add(System.Net.Http.Headers.EntityTagHeaderValue.Any);
-        (await _http.SendAsync(person, cancellationToken)).EnsureSuccessStatusCode();
-        using var signIn = new HttpRequestMessage(HttpMethod.Post, new Uri(portal, "/api/v1/sign-in")) { Content = JsonContent.Create(new { name = Person, password }) };
-        signIn.Headers.Add("X-Requested-With", "ClusterPortal");
-        using var answer = await _person.SendAsync(signIn, cancellationToken);
-        answer.EnsureSuccessStatusCode();
-        return answer.Headers.GetValues("Set-Cookie").Single().Split(';')[0];
-    }
 
     private static async Task<List<double>> RepeatAsync(Func<Task<HttpResponseMessage>> ask)
     {

@@ -19,10 +19,14 @@ internal sealed class PlayedNode : IAsyncDisposable
     private HubConnection? _hub;
     private Task _reporting = Task.CompletedTask;
     private long _events;
+    private long _revision = 1;
     private int _reports;
     private volatile PreflightFinding[] _faults = [];
 
     private PlayedNode(ClusterTopology topology, string node) => (_topology, _node) = (topology, node);
+
+    /// <value>Adds to each report what it should have beyond membership and groups.</value>
+    public Func<NodeReport, NodeReport> Complete { get; set; } = report => report;
 
     public static async Task<PlayedNode> StartAsync(Uri portal, HttpClient admin, ClusterTopology topology, string node, CancellationToken cancellationToken)
     {
@@ -34,6 +38,8 @@ internal sealed class PlayedNode : IAsyncDisposable
         var address = PortalAddress.Parse(portal.ToString());
         var signIn = new PortalSignIn(address, (await answer.Content.ReadFromJsonAsync<EnrollResponse>(cancellationToken))!.AgentId, played._key);
         played._hub = PortalConnection.Create(address, signIn.TokenAsync, NullLoggerFactory.Instance);
+        played._hub.On(nameof(IAgentClient.ApplyRevision), (RevisionEnvelope revision) => { played._revision = revision.Number; });
+        played._hub.On(nameof(IAgentClient.Execute), (AgentCommand _) => Task.FromResult(new CommandResult(Ok: true)));
         await played._hub.StartAsync(cancellationToken);
         played._reporting = played.KeepReportingAsync();
         return played;
@@ -80,10 +86,9 @@ internal sealed class PlayedNode : IAsyncDisposable
             await ReportAsync();
     }
 
-    private Task ReportAsync()
+    public Task ReportAsync()
     {
-        var report =
-            Pictures.Report(_topology, _node, _topology.Nodes[0].Name, revision: 1, sequence: Interlocked.Increment(ref _reports));
+        var report = Complete(Pictures.Report(_topology, _node, _topology.Nodes[0].Name, _revision, Interlocked.Increment(ref _reports)));
         return _hub!.InvokeAsync(nameof(IAgentHub.Report), report with { At = DateTimeOffset.UtcNow, Preflight = _faults }, _stop.Token);
     }
 }
