@@ -32,6 +32,9 @@ public sealed partial class GuideTests
     [InlineData("README.md", "README.zh-Hans.md")]
     [InlineData("docs/tutorial.md", "docs/zh-Hans/tutorial.md")]
     [InlineData("docs/guides/floating-ip.md", "docs/zh-Hans/guides/floating-ip.md")]
+    [InlineData("docs/guides/pair.md", "docs/zh-Hans/guides/pair.md")]
+    [InlineData("docs/guides/lvs.md", "docs/zh-Hans/guides/lvs.md")]
+    [InlineData("docs/guides/keepalived.md", "docs/zh-Hans/guides/keepalived.md")]
     public void A_translation_has_the_same_commands_and_output(string original, string translation) =>
         Assert.Equal(Steps(original), Steps(translation));
 
