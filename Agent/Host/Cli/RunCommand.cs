@@ -81,7 +81,7 @@ internal static partial class RunCommand
     {
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
         BundledAssemblies.LoadAll();
-        StartupPages.Release(); // before memory is locked, and before the rehearsal maps what a failover needs
+        ProgramPages.ReleasePackedTables();
         var state = StateDirectory.Open(directory);
         var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
         using var inUse = state.LockForAgent();
@@ -113,6 +113,7 @@ internal static partial class RunCommand
         link = portal is not null && key is not null && !StandIn.Here
             ? new PortalLink(identity, portal, key, daemon.Events, daemon.Duties, loggers, time)
             : null;
+        LockProgram(log);
         using var control = Start(daemon, state,
             request => RefuseRestart(request, settings, read) ?? daemon.Control.Answer(request, Describe(portal, link)));
         using var end = new CancellationTokenSource();
@@ -155,6 +156,13 @@ internal static partial class RunCommand
         if (settings.Watchdog is { } device)
             Softdog.LoadIfMissing(device, log);
         return settings;
+    }
+
+    // The lock comes after the daemon's rehearsal, which loads OpenSSL, and before this process has a lease to renew.
+    private static void LockProgram(ILogger log)
+    {
+        if (ProgramPages.TryLock() is { } refusal)
+            LogNotLocked(log, refusal);
     }
 
     // A stand-in leaves the port to the process that it stands in for.
@@ -226,6 +234,9 @@ internal static partial class RunCommand
 
     [LoggerMessage(LogLevel.Information, "the agent is not protected from the OOM killer; that needs CAP_SYS_RESOURCE")]
     private static partial void LogUnprotected(ILogger log);
+
+    [LoggerMessage(LogLevel.Information, "the agent is not locked in memory ({Refusal}); that needs CAP_IPC_LOCK")]
+    private static partial void LogNotLocked(ILogger log, string refusal);
 
     [LoggerMessage(LogLevel.Warning, "{Problem}")]
     private static partial void LogBadSetting(ILogger log, Sentence problem);

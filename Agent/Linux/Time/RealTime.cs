@@ -26,10 +26,12 @@ public static class RealTime
         var errno = 0;
         _guard ??= PriorityGuard.TryStart(priority, out errno);
         var scheduling = _guard is null ? KernelError.Name(errno) : null;
-        // On fault: the collector reserves far more than it uses, and that must not become real memory.
-        var memory = Libc.LockMemory(CurrentFutureOnFault) == 0 ? null : KernelError.Name(Errno.Last);
-        return new RealTimeOutcome(scheduling, memory);
+        return new RealTimeOutcome(scheduling, TryLockUsedMemory());
     }
+
+    /// <summary>Locks each page when it is first used, because the collector reserves far more than should become real memory.</summary>
+    /// <returns>The kernel's refusal, or null.</returns>
+    internal static string? TryLockUsedMemory() => Libc.LockMemory(CurrentFutureOnFault) == 0 ? null : KernelError.Name(Errno.Last);
 
     /// <summary>Makes the calling thread an ordinary one again.</summary>
     public static void Lower()
