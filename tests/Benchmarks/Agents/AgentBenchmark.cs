@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterPortal.Benchmarks.Failover;
 
 namespace ClusterPortal.Benchmarks.Agents;
 
@@ -12,7 +11,7 @@ internal static class AgentBenchmark
 
     public static void Run(IReadOnlyList<int> sizes)
     {
-        Console.Out.WriteLine(Footprint());
+        FootprintBenchmark.Run();
         if (sizes.Count == 0)
             return;
         Console.Out.WriteLine("The mean of all agents of a cluster; processor time in percent of one. A packet is a datagram sent or received; bytes are those that the loop's thread allocates.");
@@ -30,17 +29,6 @@ internal static class AgentBenchmark
         lateness.ForEach(Console.Out.WriteLine);
         Console.Out.WriteLine();
         Console.Out.WriteLine(Machine.Describe());
-    }
-
-    /// <summary>The owner of one VIP at a keepalive of 1 s, beside keepalived's two processes.</summary>
-    private static string Footprint()
-    {
-        using var ours = new LabCluster(new LabPlan(3, 1_000, 3_000));
-        using var theirs = new VipCluster();
-        using var pair = new KeepalivedPair(theirs, [AgentCluster.Vip]);
-        Thread.Sleep(Warm + Period);
-        return Figures.Table("footprint", "An idle owner | ClusterPortal | keepalived",
-            [$"Resident memory | {AgentSample.Resident(ours[1].Id):0} MB | {pair.ProcessIds.Sum(AgentSample.Resident):0} MB"]);
     }
 
     /// <summary>Answers the histogram.</summary>

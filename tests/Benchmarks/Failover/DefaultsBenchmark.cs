@@ -1,10 +1,13 @@
+using System.Diagnostics;
 using ClusterPortal.Benchmarks.Probes;
-using ClusterPortal.Benchmarks.Reliability;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Benchmarks.Failover;
 
-/// <summary>A power loss in the README's pair and in a keepalived pair, each with its default timing.</summary>
+/// <summary>
+/// A power loss and a short silence in the README's pair and in a keepalived pair, each with its default timing. Each run has a new
+/// pair, because neither the README's pair nor a machine without power fails back.
+/// </summary>
 internal static class DefaultsBenchmark
 {
     private const int Runs = 9;
@@ -12,59 +15,81 @@ internal static class DefaultsBenchmark
 
     public static void Run()
     {
-        var (ours, theirs) = (Measure(new Timing().KeepaliveMs, StartAgents), Measure(DefaultAdvertMs, StartKeepalived));
+        var timing = new Timing();
+        var ours = Measure(isOurs: true, timing.KeepaliveMs, timing.DeadtimeMs);
+        var theirs = Measure(isOurs: false, DefaultAdvertMs, 3 * DefaultAdvertMs);
         Console.WriteLine(Figures.Table("defaults", "With default settings | ClusterPortal | keepalived | Ratio",
         [
             FormattableString.Invariant($"Power loss, ms | {ours.Downtime} | {theirs.Downtime} | ")
                 + FormattableString.Invariant($"{ours.Downtime.Median / theirs.Downtime.Median:0.00}"),
-            FormattableString.Invariant($"Packets a second, both nodes | {ours.Packets:0} | {theirs.Packets:0} |"),
+            $"Silence survived, ms | {ours.Survived} | {theirs.Survived} |",
+            FormattableString.Invariant($"Heartbeats a second, both nodes | {ours.Sent.Heartbeats:0} | {theirs.Sent.Heartbeats:0} |"),
+            FormattableString.Invariant($"All packets a second, both nodes | {ours.Sent.Packets:0} | {theirs.Sent.Packets:0} |"),
         ]));
     }
 
-    /// <summary>Each run has a new pair, because neither the README's pair nor a machine without power fails back.</summary>
-    private static (Series Downtime, double Packets) Measure(int intervalMs, Func<VipCluster, IDisposable?> start)
+    private static Result Measure(bool isOurs, int intervalMs, int deadtimeMs)
     {
-        var (series, packets) = (new Series(), 0.0);
+        var silenceMs = Silence.Survived(isOurs, intervalMs, deadtimeMs);
+        var downtime = new Series();
+        var survived = 0;
         for (var run = 0; run < Runs; run++)
         {
-            using var cluster = new VipCluster();
-            using var daemons = start(cluster);
-            using var probe = new VipProbe(cluster.Network);
-            using var cut = new PowerCut(cluster.Network);
-            cluster.Until(() => probe.Reaches(1, TimeSpan.FromMilliseconds(200)), "the first node does not serve");
-            packets = run == 0 ? PacketsPerSecond(cluster) : packets;
-            cut.Strike(PowerCut.Spread(intervalMs, run, Runs));
-            series.Add(probe.TimeToTakeover(), twice: 0);
+            var afterHeartbeat = PowerCut.Spread(intervalMs, run, Runs);
+            downtime.Add(Downtime(isOurs, afterHeartbeat), twice: 0);
+            if (Survives(isOurs, afterHeartbeat, silenceMs))
+                survived++;
         }
 
-        return (series, packets);
+        return new Result(downtime, $"{silenceMs}, in {survived} of {Runs} tries", SentPerSecond(isOurs));
     }
 
-    private static double PacketsPerSecond(VipCluster cluster)
+    private static double Downtime(bool isOurs, TimeSpan afterHeartbeat)
     {
-        var period = TimeSpan.FromSeconds(10);
-        Thread.Sleep(period); // the announcements of the start are over
+        using var pair = new DefaultPair(isOurs);
+        using var cut = new PowerCut(pair.Cluster.Network);
+        cut.Strike(afterHeartbeat);
+        return pair.Probe.TimeToTakeover();
+    }
+
+    /// <summary>The standby gets no datagram for the VIP, and the owner still serves when either program's deadtime is over.</summary>
+    private static bool Survives(bool isOurs, TimeSpan afterHeartbeat, int silenceMs)
+    {
+        using var pair = new DefaultPair(isOurs);
+        using var cut = new PowerCut(pair.Cluster.Network);
+        cut.Strike(afterHeartbeat);
+        if (StandbyServes(pair, silenceMs))
+            return false;
+        cut.Restore();
+        return !StandbyServes(pair, 2 * DefaultAdvertMs) && pair.Probe.Reaches(1, TimeSpan.FromSeconds(1));
+    }
+
+    private static bool StandbyServes(DefaultPair pair, int withinMs)
+    {
+        var clock = Stopwatch.StartNew();
+        while (clock.ElapsedMilliseconds < withinMs)
+        {
+            if (pair.Probe.Reaches(2, TimeSpan.FromMilliseconds(1)))
+                return true;
+        }
+
+        return false;
+    }
+
+    private static Rates SentPerSecond(bool isOurs)
+    {
+        using var pair = new DefaultPair(isOurs);
+        Thread.Sleep(TimeSpan.FromSeconds(10)); // the announcements of the start are over
+        var count = SentHeartbeats.Count(isOurs ? SentHeartbeats.OfAgents : SentHeartbeats.OfKeepalived);
         var before = Sent(1) + Sent(2);
-        Thread.Sleep(period);
-        return (Sent(1) + Sent(2) - before) / period.TotalSeconds;
+        var clock = Stopwatch.StartNew();
+        var heartbeats = Enumerable.Range(1, 2).Sum(host => SentHeartbeats.PerSecond(pair.Cluster.Run(host, count)));
+        return new Rates(heartbeats, (Sent(1) + Sent(2) - before) / clock.Elapsed.TotalSeconds);
 
-        long Sent(int host) => long.Parse(cluster.Run(host, "awk '/eth0:/ { print $11 }' /proc/net/dev"), provider: null);
+        long Sent(int host) => long.Parse(pair.Cluster.Run(host, "awk '/eth0:/ { print $11 }' /proc/net/dev"), provider: null);
     }
 
-    private static KeepalivedPair StartKeepalived(VipCluster cluster) => new(cluster, [AgentCluster.Vip]);
+    private sealed record Rates(double Heartbeats, double Packets);
 
-    private static IDisposable? StartAgents(VipCluster cluster)
-    {
-        File.WriteAllText(cluster.PathOf("haproxy.cfg"), "frontend web\n  mode http\n  bind :80\n  monitor-uri /health\n");
-        foreach (var host in (int[])[1, 2])
-            cluster.Run(host, $"haproxy -D -f {cluster.PathOf("haproxy.cfg")} >/dev/null 2>&1 </dev/null");
-        cluster.Command(1, $"init --node lb1 --vip {AgentCluster.Vip}/24 --peer lb2=10.88.0.2 --check http://127.0.0.1/health");
-        cluster.Start(1);
-        cluster.WaitForStatus(1, "DOWN");
-        cluster.Command(2, $"join < {cluster.StateOf(1)}/standalone/join-secret");
-        cluster.Start(2);
-        cluster.WaitForStatus(1, "gate open");
-        cluster.WaitForStatus(2, "check passing");
-        return null;
-    }
+    private sealed record Result(Series Downtime, string Survived, Rates Sent);
 }

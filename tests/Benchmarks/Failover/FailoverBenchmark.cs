@@ -46,6 +46,7 @@ public static class FailoverBenchmark
         using var client = lab.Probe("client", "watch-udp", contender.Address, $"{Lab.EchoPort}");
         using var neighbour = lab.Probe("gateway", "watch-arp", contender.Address);
         await contender.StartAsync(keepalive, cancellationToken);
+        report.Heartbeats[(keepalive, contender.Name)] = await lab.HeartbeatsPerSecondAsync(contender.Heartbeats, cancellationToken);
         var measurement = new Measurement(client, neighbour, keepalive * 3);
         for (var run = 1; run <= (runs ?? CloseRuns); run++)
         {

@@ -7,6 +7,9 @@ public interface IContender
 
     string Address { get; }
 
+    /// <value>The nftables expression that matches its heartbeats.</value>
+    string Heartbeats { get; }
+
     /// <summary>On both directors, with this keepalive (advert_int) and a deadtime of three times that.</summary>
     Task StartAsync(TimeSpan keepalive, CancellationToken cancellationToken);
 

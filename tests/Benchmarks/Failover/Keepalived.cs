@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using ClusterPortal.Benchmarks.Probes;
 
 namespace ClusterPortal.Benchmarks.Failover;
 
@@ -12,6 +13,8 @@ public sealed class Keepalived(Lab lab, string folder) : IContender, IDisposable
     public string Name => "keepalived";
 
     public string Address => "192.168.2.240";
+
+    public string Heartbeats => SentHeartbeats.OfKeepalived;
 
     public IReadOnlyList<Fault> Faults =>
     [

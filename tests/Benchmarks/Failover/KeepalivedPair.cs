@@ -55,8 +55,9 @@ internal sealed class KeepalivedPair : IDisposable
         }
     }
 
-    /// <summary>Both processes of the primary.</summary>
-    public int[] ProcessIds => [_daemons[1].Id, int.Parse(File.ReadAllText(_cluster.PathOf("vrrp1.pid")), CultureInfo.InvariantCulture)];
+    /// <summary>The parent and its VRRP process.</summary>
+    public int[] ProcessesOf(int host) =>
+        [_daemons[host].Id, int.Parse(File.ReadAllText(_cluster.PathOf($"vrrp{host}.pid")), CultureInfo.InvariantCulture)];
 
     /// <summary>Lowers the primary's priority below the backup's, or restores it.</summary>
     public void Prefer(int host) => File.WriteAllText(_cluster.PathOf("weight1"), host == 1 ? "0\n" : "-100\n");
@@ -79,7 +80,7 @@ internal sealed class KeepalivedPair : IDisposable
     {
         var daemon = Process.Start(new ProcessStartInfo("ip",
         [
-            "netns", "exec", _cluster.Network.Host(host), "keepalived", "--dont-fork", "--no-syslog", "--vrrp",
+            "netns", "exec", _cluster.Network.Host(host), .. _cluster.Wrapper(host), "keepalived", "--dont-fork", "--no-syslog", "--vrrp",
             "--use-file", _cluster.PathOf($"keepalived{host}.conf"),
             "--pid", _cluster.PathOf($"keepalived{host}.pid"), "--vrrp_pid", _cluster.PathOf($"vrrp{host}.pid"),
         ])

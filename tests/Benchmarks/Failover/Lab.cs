@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using ClusterPortal.Benchmarks.Probes;
 
 namespace ClusterPortal.Benchmarks.Failover;
 
@@ -49,6 +50,14 @@ public sealed class Lab(string portalScript, string dataFolder)
 
     /// <summary>Answers the client's probes on a host, under the host's name.</summary>
     public void Echo(string host) => Daemon(host, ["unshare", "--uts", "sh", "-c", "hostname \"$0\"; exec \"$@\"", host, .. Self, "echo", EchoPort.ToString(CultureInfo.InvariantCulture)]);
+
+    /// <summary>Of all nodes together.</summary>
+    public async Task<double> HeartbeatsPerSecondAsync(string match, CancellationToken cancellationToken)
+    {
+        string[] nodes = [Master, Backup, "web1", "web2"];
+        var counts = nodes.Select(node => DemoAsync(cancellationToken, "run", node, "sh", "-c", SentHeartbeats.Count(match)));
+        return (await Task.WhenAll(counts)).Sum(SentHeartbeats.PerSecond);
+    }
 
     /// <summary>The primary with its power back, and answering before anything gives it the address.</summary>
     public async Task PowerOnAsync(CancellationToken cancellationToken)

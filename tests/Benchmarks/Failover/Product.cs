@@ -1,3 +1,5 @@
+using ClusterPortal.Benchmarks.Probes;
+
 namespace ClusterPortal.Benchmarks.Failover;
 
 /// <summary>ClusterPortal's own agents, with the gate, four voters and the portal connected.</summary>
@@ -6,6 +8,8 @@ public sealed class Product(Lab lab, PortalClient portal, string agentProgram, s
     public string Name => "ClusterPortal";
 
     public string Address => "192.168.2.254";
+
+    public string Heartbeats => SentHeartbeats.OfAgents;
 
     public IReadOnlyList<Fault> Faults =>
     [

@@ -11,6 +11,9 @@ public sealed class Report
 
     public Dictionary<TimeSpan, TimeSpan> FirstChange { get; } = [];
 
+    /// <value>Sent in a second by all nodes.</value>
+    public Dictionary<(TimeSpan Keepalive, string Contender), double> Heartbeats { get; } = [];
+
     public IReadOnlyList<TimeSpan> TimesToApply { get; set; } = [];
 
     public Series Of(TimeSpan keepalive, string fault, string contender)
@@ -41,12 +44,21 @@ public sealed class Report
         var isFailback = rows.ToLookup(row => row.Contains("| failback", StringComparison.Ordinal));
         to.Write(Figures.Table("failover", "Keepalive | Fault | ClusterPortal | keepalived | Ratio", isFailback[false]));
         to.WriteLine(string.Concat(isFailback[true].Select(row => $"| {row} |\n")));
+        to.WriteLine(Figures.Table("failover-timing", "Keepalive | Program | Silence survived, ms | Heartbeats a second",
+            Heartbeats.Select(sent => TimingRow(sent.Key.Keepalive, sent.Key.Contender, sent.Value))));
         foreach (var (keepalive, costs) in Costs)
             to.WriteLine(FormattableString.Invariant($"Agent idle at keepalive {Seconds(keepalive)}: {costs.ResidentMegabytes.Max():0.0} MB resident, {costs.CpuPercent.Max():0.0} % of one processor (the highest of {costs.CpuPercent.Count})."));
         foreach (var (keepalive, took) in FirstChange)
             to.WriteLine(FormattableString.Invariant($"From power loss to the first event streamed by the portal at keepalive {Seconds(keepalive)}: {took.TotalMilliseconds:0} ms."));
         foreach (var took in TimesToApply)
             to.WriteLine(FormattableString.Invariant($"From saving a revision to the last agent's report of it: {took.TotalMilliseconds:0} ms."));
+    }
+
+    private static string TimingRow(TimeSpan keepalive, string contender, double heartbeats)
+    {
+        var interval = (int)keepalive.TotalMilliseconds;
+        var silence = Silence.Survived(isOurs: contender == "ClusterPortal", interval, 3 * interval);
+        return FormattableString.Invariant($"{Seconds(keepalive)} | {contender} | {silence} | {heartbeats:0}");
     }
 
     private static string Cell(Series series) => series.Twice == 0 ? $"{series}" : $"{series} ({series.Twice})";

@@ -36,7 +36,8 @@ public static class ReliabilityBenchmark
             Console.WriteLine($"The machine's longest pause: {pauses.LongestMs(length):0} ms");
             var ladders = all.GroupBy(one => (one.IntervalMs, one.IsOurs)).Select(ladder => Begin(() => Measure([.. ladder]))).ToList();
             Console.WriteLine(Figures.Table("reliability",
-                "Interval | Program | Deadtimes that failed | Shortest that held | Packets a second | Downtime | Downtime under loss",
+                "Interval | Program | Deadtimes that failed | Shortest that held | Silence survived | Heartbeats a second | "
+                    + "Downtime | Downtime under loss",
                 [.. ladders.Select(ladder => ladder.Result).Chunk(2).SelectMany(pair => Rows(pair[0], pair[1]))]));
         }
         finally
@@ -53,19 +54,21 @@ public static class ReliabilityBenchmark
         var failed = ladder.Where(candidate => candidate.FailedAfter is not null).Select(candidate => $"{candidate.DeadtimeMs}");
         var head = $"{ladder[0].IntervalMs} | {ladder[0].Program} | {string.Join(", ", failed.DefaultIfEmpty("none"))}";
         if (ladder.Find(candidate => candidate.FailedAfter is null) is not { } best)
-            return new($"{head} | none | -", new(), new());
+            return new($"{head} | none | - | -", new(), new());
         ladder.FindAll(candidate => candidate != best).ForEach(candidate => candidate.Stop());
         OwnMachine.Pretend();
         var (packetsUnderLoss, underLoss) = (best.PacketsPerSecond(), best.Downtime(Runs));
         best.SetLoss(false);
-        return new($"{head} | {best.DeadtimeMs} | {best.PacketsPerSecond():0} ({packetsUnderLoss:0})", best.Downtime(Runs), underLoss);
+        var silence = Silence.Survived(best.IsOurs, best.IntervalMs, best.DeadtimeMs);
+        var setting = $"{head} | {best.DeadtimeMs} | {silence} | {best.PacketsPerSecond():0} ({packetsUnderLoss:0})";
+        return new(setting, best.Downtime(Runs), underLoss);
     }
 
     private static string[] Rows(Result ours, Result theirs) =>
     [
         $"{ours.Setting} | {ours.Downtime} | {ours.UnderLoss}",
         $"{theirs.Setting} | {theirs.Downtime} | {theirs.UnderLoss}",
-        $"| Ratio | | | | {Ratio(ours.Downtime, theirs.Downtime)} | {Ratio(ours.UnderLoss, theirs.UnderLoss)}",
+        $"| Ratio | | | | | {Ratio(ours.Downtime, theirs.Downtime)} | {Ratio(ours.UnderLoss, theirs.UnderLoss)}",
     ];
 
     private static string Ratio(Series ours, Series theirs) =>

@@ -1,0 +1,18 @@
+namespace ClusterPortal.Benchmarks.Failover;
+
+/// <summary>How long the network may carry nothing without a takeover, at whatever moment that begins. All times are in ms.</summary>
+internal static class Silence
+{
+    public static int Survived(bool isOurs, int interval, int deadtime) =>
+        isOurs ? ByAgents(interval, deadtime) : ByKeepalived(interval, deadtime);
+
+    /// <summary>
+    /// An echo gets two keepalives old, but polls renew it three quarters of a keepalive before the deadtime (Agent/Core's Polls).
+    /// After the silence, the next poll comes within a quarter of a keepalive.
+    /// </summary>
+    private static int ByAgents(int keepalive, int deadtime) =>
+        (int)(Math.Max(deadtime - (2 * keepalive), 0.75 * keepalive) - (0.25 * keepalive));
+
+    /// <summary>The last advert of the deadtime must arrive. The skew time does not help, because it ends before the next one.</summary>
+    private static int ByKeepalived(int interval, int deadtime) => deadtime - interval;
+}
