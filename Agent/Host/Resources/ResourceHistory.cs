@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Kinds;
@@ -24,10 +23,9 @@ internal sealed class ResourceHistory
 
     public void Stopped(string resource) => _mayRun.TryRemove(resource, out _);
 
-    public void Saw(Resource resource, ResourceWord? word) =>
-        _seenStopped[resource.Name] = (resource, word is { Condition: ResourceCondition.Stopped } ? LeaseClock.Now : Instant.Past);
+    public void Saw(Resource resource, bool stopped) => _seenStopped[resource.Name] = (resource, stopped ? LeaseClock.Now : Instant.Past);
 
-    /// <summary>Its last status said "stopped", and is as recent as a standby's probes keep it. True once for each status.</summary>
+    /// <summary>Its last status or stop said "stopped", and is as recent as a standby's probes keep it. True once for each.</summary>
     public bool TakeStopped(Resource resource) => _seenStopped.TryRemove(resource.Name, out var seen)
         && ReferenceEquals(seen.Declared, resource)
         && LeaseClock.Now < seen.At + TimeSpan.FromMilliseconds(2L * resource.MonitorIntervalMs);
