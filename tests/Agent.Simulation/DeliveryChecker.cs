@@ -33,7 +33,8 @@ internal sealed class DeliveryChecker(Cluster cluster)
     public void Announces(Machine machine, IPAddress vip)
     {
         if (cluster.AllMachines.FirstOrDefault(other =>
-            other != machine && other.Kernel.Answers(vip, other.Now) && !other.Kernel.Unguarded) is { } owner && !MaySplit())
+            other != machine && other.Kernel.Answers(vip, other.Now) && !other.Kernel.Unguarded
+            && !cluster.Gates.IsExcused(other)) is { } owner && !MaySplit())
             throw InvariantException.Split($"{machine.Name} takes the virtual MAC of {vip} from {owner.Name} (invariant 8)");
         _ports[vip] = machine;
     }

@@ -44,12 +44,16 @@ public sealed class GateChecker(Cluster cluster)
         ArgumentNullException.ThrowIfNull(machine);
         if (!Answers(machine))
             return;
-        if (cluster.AllMachines.FirstOrDefault(other => other != machine && Answers(other)) is { } second
+        if (cluster.AllMachines.FirstOrDefault(other => other != machine && Answers(other) && !IsExcused(other)) is { } second
             && !cluster.Exemptions.Excuse(Exemption.SplitBrain, cluster.BearsSplits))
             throw InvariantException.Split($"{address} answers on {second.Name} and on {machine.Name} (invariant 1)");
 
         bool Answers(Machine on) => on.Kernel.Answers(address, on.Now) && !on.Kernel.Unguarded;
     }
+
+    /// <summary>The double fault that a dormant table gives up. Ask only about a machine that answers beside another.</summary>
+    internal bool IsExcused(Machine machine) => cluster.Exemptions.Excuse(
+        Exemption.BareInterface, machine.Kernel.Bypassed && machine.Agent is not { Alive: true, Paused: false });
 
     public void Extended(AgentProcess process)
     {

@@ -12,6 +12,7 @@ internal static class LayerChecker
     public static void Check(Machine machine)
     {
         var (kernel, now) = (machine.Kernel, machine.Now);
+        CheckAwake(machine);
         foreach (var vip in kernel.Filtered)
         {
             var due = kernel.Open.Contains(vip) && now < kernel.Until + kernel.Lateness;
@@ -20,6 +21,13 @@ internal static class LayerChecker
             if (kernel.Ebpf?.Passes(vip, leased: now < kernel.Until) == !due)
                 throw Wrong("eBPF", machine, vip, due);
         }
+    }
+
+    /// <summary>eBPF alone would let a closed VIP's packets in through another interface than its own.</summary>
+    public static void CheckAwake(Machine machine)
+    {
+        if (machine.Kernel.Dormant && machine.Kernel.ClosedButSet() is { } vip)
+            throw new InvariantException($"nftables on {machine.Name} is dormant while the closed VIP {vip} is set (invariant 2)");
     }
 
     private static InvariantException Wrong(string layer, Machine machine, IPAddress vip, bool due) =>

@@ -31,6 +31,14 @@ public sealed partial class Machine
         Agent?.FilterFlushed();
     }
 
+    /// <summary><c>tc qdisc del</c>, or a new interface. An agent that runs attaches its programs at once.</summary>
+    public void BareInterface()
+    {
+        cluster.Trace.Write(name, $"AN INTERFACE WITHOUT TC FILTERS");
+        Kernel.BareInterface = Kernel.Ebpf is not null;
+        Agent?.Guarded(() => Kernel.BareInterface = false);
+    }
+
     public void RemoveAddresses()
     {
         cluster.Trace.Write(name, $"ADDRESSES REMOVED");

@@ -76,6 +76,8 @@ internal sealed class IdealSystem(IdealHost host, Func<Instant> clock) : ILease,
 
     public void Adopt(IReadOnlyList<AddressService> services) { }
 
+    public void Wake() { }
+
     public void Stage(IReadOnlyList<IPAddress> addresses) { }
 
     public void Close(IReadOnlyList<IPAddress> addresses) { }

@@ -107,6 +107,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
             _placed[address.Address] = address.Interface;
         }
 
+        filter.Wake();
         return Cover(addresses.Select(address => address.Address), moved);
     }
 

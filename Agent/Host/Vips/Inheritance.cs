@@ -86,6 +86,8 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
         return filter.Remove();
     }
 
+    public void Wake() => filter.Wake();
+
     public void Stage(IReadOnlyList<IPAddress> addresses) => filter.Stage(addresses);
 
     public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal)

@@ -12,11 +12,11 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// <summary>The kernel's VIP filter for the core: what the kernel refuses is logged and returned as a message.</summary>
 public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) : IVipFilter
 {
-    private bool _closeRefused;
+    private bool _disobeyed;
 
     public bool Supported => gate.Supported;
 
-    public bool IsComplete => gate is { Supported: true, Limitation: null } && !_closeRefused;
+    public bool IsComplete => gate is { Supported: true, Limitation: null } && !_disobeyed;
 
     public TimeSpan ShortestLease => GateLease.Shortest;
 
@@ -26,6 +26,8 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
         Try(() => gate.Install(new GatePlan(vips, directors)));
 
     public Sentence? Remove() => Try(gate.Remove);
+
+    public void Wake() => _disobeyed |= Try(gate.Wake) is not null;
 
     public void Stage(IReadOnlyList<IPAddress> addresses) => Try(() => gate.Stage(addresses));
 
@@ -52,7 +54,7 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
         }
     }
 
-    public void Close(IReadOnlyList<IPAddress> addresses) => _closeRefused |= Try(() => gate.Close(addresses)) is not null;
+    public void Close(IReadOnlyList<IPAddress> addresses) => _disobeyed |= Try(() => gate.Close(addresses)) is not null;
 
     /// <exception cref="KernelException">For <see cref="GateWatch"/>, which tries again.</exception>
     public Sentence? Repair() => gate.Repair();

@@ -18,6 +18,12 @@ internal sealed record GateLayout(IReadOnlyDictionary<IPAddress, FilteredVip> Vi
 
     public IReadOnlyList<int> Ports { get; init; } = [];
 
+    /// <summary>
+    /// The eBPF layer guards no TCP port, and is on no port of a bridge or bond. A real server's copy of a VIP never expires, so nothing
+    /// else would end a gap in that layer.
+    /// </summary>
+    public bool NeedsBothLayers => Ports.Count > 0 || Vips.Values.Any(vip => vip is { Served: true } or { Home.Port: true });
+
     public static GateLayout Of(GatePlan plan, HostSurvey host) => new(
         plan.Held.ToDictionary(held => held.Key, held => new FilteredVip(host.HomeOf(held.Key, held.Value),
             host.ServedOn(held.Key) is not null, held.Value == BgpRouting.RouteDevice ? host.ServedOn(held.Key) : null)),

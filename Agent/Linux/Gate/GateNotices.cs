@@ -61,10 +61,11 @@ internal sealed unsafe class GateNotices : IDisposable
     /// <summary>The last <see cref="TakeTableChange"/> found that notifications were lost.</summary>
     public bool Overflowed { get; private set; }
 
-    public void Wait(CancellationToken cancellationToken)
+    /// <param name="deadline">A reading of <see cref="BootClock.Ticks"/>.</param>
+    public void Wait(long deadline, CancellationToken cancellationToken)
     {
         using var cancelled = cancellationToken.Register(_waiter.Wake);
-        _waiter.Wait(long.MaxValue);
+        _waiter.Wait(deadline);
     }
 
     public void Wake() => _waiter.Wake();

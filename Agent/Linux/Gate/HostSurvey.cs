@@ -49,6 +49,10 @@ internal sealed class HostSurvey
         new(route.Collect(LinkMessage.WriteDump, ReadLink, "list links"),
             route.Collect(AddressMessage.WriteDump, ReadAddress, "list addresses"));
 
+    /// <summary>Asks the kernel whether any of these addresses is set now.</summary>
+    public static bool IsAnySet(NetlinkClient route, IReadOnlySet<IPAddress> addresses) => addresses.Count > 0
+        && route.Collect(AddressMessage.WriteDump, ReadAddress, "list addresses").Exists(set => addresses.Contains(set.Address.Address));
+
     /// <summary>The device that has a real server's copy of the VIP, a tunnel rather than the loopback; null: none.</summary>
     public HostLink? ServedOn(IPAddress address) => _served.GetValueOrDefault(address);
 

@@ -7,8 +7,8 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Agent.Linux.Gate;
 
 /// <summary>
-/// The VIP filter in two layers, either of which drops a packet: nftables covers interfaces that appear while the agent hangs, and eBPF
-/// outlasts a firewall reload. This class holds the state from which both are written.
+/// The VIP filter in two layers, either of which drops a packet: nftables covers every interface, and eBPF outlasts a firewall reload.
+/// Where eBPF suffices, nftables sees only ARP (<see cref="Dormancy"/>). This class holds the state from which both are written.
 /// </summary>
 internal sealed class LinuxGate : IGate, IDisposable
 {
@@ -22,6 +22,7 @@ internal sealed class LinuxGate : IGate, IDisposable
     private readonly NetlinkClient _route = new(NetlinkConstants.Route);
     private readonly GateAttachments _attachments;
     private readonly NftRenewer _renewer;
+    private readonly Dormancy _dormancy;
     private readonly NetlinkSocket? _socket;
     private readonly NftGate? _nft;
     private readonly GateNotices? _notices;
@@ -48,11 +49,12 @@ internal sealed class LinuxGate : IGate, IDisposable
         _clock = clock ?? (() => BootClock.Ticks);
         _attachments = new GateAttachments(_route);
         _renewer = new NftRenewer(RenewTables);
+        _dormancy = new Dormancy(hooked => Nft.SetHooks(hooked, End));
         try
         {
             var wire = new NetlinkWire(NetlinkConstants.Netfilter, groups: 0);
             _socket = new NetlinkSocket(wire);
-            var nft = new NftGate(_socket, _clock, _open);
+            var nft = new NftGate(_socket, _clock, _open, _dormancy.NoteHooks);
             if (!nft.Probe())
                 return;
             (_notices, _nft) = (new GateNotices(wire.Port), nft);
@@ -119,6 +121,15 @@ internal sealed class LinuxGate : IGate, IDisposable
         }
     }
 
+    public void Wake()
+    {
+        lock (_stateLock)
+        {
+            if (_plan is not null)
+                _dormancy.Wake();
+        }
+    }
+
     public void Stage(IReadOnlyList<IPAddress> addresses)
     {
         lock (_stateLock)
@@ -165,21 +176,14 @@ internal sealed class LinuxGate : IGate, IDisposable
         ArgumentNullException.ThrowIfNull(addresses);
         lock (_stateLock)
         {
-            var closed = addresses.Where(_open.Remove).ToList();
-            _anyOpen = _open.Count > 0;
-            if (closed.Count == 0)
-                return;
             try
             {
-                _bpf?.SetOpen(closed, open: false);
+                if (addresses.Any(_open.Contains))
+                    Wake(); // first, because the agent may hang between the two
             }
             finally
             {
-                if (Nft.Close(closed, End))
-                {
-                    _listsClosed = true;
-                    _renewer.Ask();
-                }
+                CloseInBothLayers(addresses);
             }
         }
     }
@@ -189,7 +193,7 @@ internal sealed class LinuxGate : IGate, IDisposable
         if (_notices is null)
             cancellationToken.WaitHandle.WaitOne();
         else
-            _notices.Wait(cancellationToken);
+            _notices.Wait(BootClock.Ticks + Dormancy.Interval.Ticks, cancellationToken);
     }
 
     public Sentence? Repair()
@@ -209,7 +213,7 @@ internal sealed class LinuxGate : IGate, IDisposable
 
             if (change != TableChange.None || Volatile.Read(ref _tablesStale))
                 Apply(null, null, rewrite: true);
-            var bared = _hostStale ? FollowHost(null, rewrite: false) : null;
+            var bared = ReviewHost();
             return change switch
             {
                 TableChange.Deleted => (Sentence)$"its nftables table was deleted",
@@ -242,6 +246,7 @@ internal sealed class LinuxGate : IGate, IDisposable
         {
             lock (_stateLock)
             {
+                WakeForNextProcess();
                 RenewTables(); // the last renewal has to last until the next process makes one
                 (_plan, _anyOpen, _removed) = (null, false, false);
             }
@@ -264,6 +269,39 @@ internal sealed class LinuxGate : IGate, IDisposable
             _notices?.Dispose();
             _socket?.Dispose();
             _route.Dispose();
+        }
+    }
+
+    private void CloseInBothLayers(IReadOnlyList<IPAddress> addresses)
+    {
+        var closed = addresses.Where(_open.Remove).ToList();
+        _anyOpen = _open.Count > 0;
+        if (closed.Count == 0)
+            return;
+        try
+        {
+            _bpf?.SetOpen(closed, open: false);
+        }
+        finally
+        {
+            if (Nft.Close(closed, End))
+            {
+                _listsClosed = true;
+                _renewer.Ask();
+            }
+        }
+    }
+
+    // Until that process has attached programs of its own, it can close a VIP only in nftables.
+    private void WakeForNextProcess()
+    {
+        try
+        {
+            Wake();
+        }
+        catch (KernelException)
+        {
+            // The handover goes on: the next process writes new tables, and reports it if the kernel refuses those too.
         }
     }
 
@@ -308,6 +346,41 @@ internal sealed class LinuxGate : IGate, IDisposable
         if (loads == _loadsSeen)
             _nextBlindRemoval = _clock() + TimeSpan.TicksPerMinute;
         _loadsSeen = loads;
+    }
+
+    /// <summary>Follows the host if it has changed, and decides whether the table is dormant. Any error wakes it.</summary>
+    /// <returns>As <see cref="FollowHost"/>.</returns>
+    private string? ReviewHost()
+    {
+        var suffices = false;
+        try
+        {
+            var changed = _hostStale;
+            var bared = changed ? FollowHost(null, rewrite: false) : null;
+            suffices = EbpfSuffices(changed);
+            return bared;
+        }
+        finally
+        {
+            lock (_stateLock)
+                _dormancy.Review(suffices, _clock());
+        }
+    }
+
+    // A node without an open VIP stays awake, so that a takeover has nothing to wake. So does one on which a closed VIP is set:
+    // the eBPF programs take that VIP's packets on other interfaces than its own for traffic that the host only routes.
+    private bool EbpfSuffices(bool hostChanged)
+    {
+        HashSet<IPAddress> mayBeSet = [];
+        lock (_stateLock)
+        {
+            if (_bpf is null || !_anyOpen || _layout.NeedsBothLayers)
+                return false;
+            if (hostChanged || !_dormancy.IsDormant)
+                mayBeSet.UnionWith(_layout.Vips.Keys.Where(vip => !_open.Contains(vip)));
+        }
+
+        return _attachments.SeeEveryPacket() && !HostSurvey.IsAnySet(_route, mayBeSet);
     }
 
     /// <param name="plan">Null in a repair.</param>

@@ -6,6 +6,7 @@ internal static class PlantedFaults
     private const string Patterns = FaultyCore.Shortcuts + "/AddressPattern.cs";
     private const string Transactions = FaultyCore.Shortcuts + "/NftTransactions.cs";
     private const string Counters = FaultyCore.Shortcuts + "/VipCounters.cs";
+    private const string Dormancy = FaultyCore.Shortcuts + "/Dormancy.cs";
 
     public static readonly IReadOnlyList<PlantedFault> All =
     [
@@ -350,6 +351,9 @@ internal static class PlantedFaults
             "ref var counter =", "if (FAULT && wasOpen == true && isOpen == false) return; ref var counter ="),
         new("Two VIPs that share an eBPF counter overwrite each other", Counters,
             "counter + Weight(isOpen)", "FAULT ? Weight(isOpen) : counter + Weight(isOpen)"),
+        new("The table falls dormant where eBPF does not suffice", Dormancy, "if (!ebpfSuffices)", "if (!FAULT && !ebpfSuffices)"),
+        new("A dormant table does not wake", Dormancy, "if (IsDormant)", "if (!FAULT && IsDormant)"),
+        new("A VIP is added while the table is dormant", "Execution/VipFilterControl.cs", "filter.Wake();", "if (!FAULT) filter.Wake();"),
     ];
 
     private static IEnumerable<PlantedFault> LargeGroups() =>

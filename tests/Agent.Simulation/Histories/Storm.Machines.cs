@@ -87,7 +87,10 @@ internal sealed partial class Storm
     {
         var node = Anyone;
         _tale.Say($"freeze the agent on {node}");
-        _tale.Later(UpTo(_random.OneIn(3) ? 100 : 20), $"thaw the agent on {node}");
+        var duration = UpTo(_random.OneIn(3) ? 100 : 20);
+        if (duration % 7 == 0) // a draw of its own would change the history of every known seed
+            _tale.Say($"an interface lacks the tc filters on {node}");
+        _tale.Later(duration, $"thaw the agent on {node}");
     }
 
     /// <summary>At the worst moment: a VIP is about to be added, opened or renewed. At times it freezes again right after.</summary>

@@ -51,6 +51,15 @@ public sealed class Kernel
     /// <value>The filter is lifted and the agent cannot know yet: docs/dev/protocol.md guarantees nothing for that time.</value>
     public bool Unguarded => Flushed && FlushUnseen && !HasEbpf;
 
+    /// <value>The inet table has no hooks.</value>
+    public bool Dormant { get; set; }
+
+    /// <value>Clients reach an interface without the eBPF programs: it is new, or its tc filters were deleted.</value>
+    public bool BareInterface { get; set; }
+
+    /// <value>Neither layer sees that interface's IP packets.</value>
+    public bool Bypassed => BareInterface && (Dormant || Flushed);
+
     internal CopyRecord? CopyRecord { get; set; }
 
     internal StartRecords Records { get; } = new();
@@ -62,7 +71,11 @@ public sealed class Kernel
 
     /// <summary>As for a packet, each layer that is in place has to pass it.</summary>
     public bool Answers(IPAddress address, Instant now) => Addresses.Contains(address) && now < _addressesExpire
-        && (Flushed || Nftables.Passes(address, now)) && Ebpf?.Passes(address, leased: now < Until) != false;
+        && (Flushed || Dormant || Nftables.Passes(address, now))
+        && (BareInterface || Ebpf?.Passes(address, leased: now < Until) != false);
+
+    /// <summary>A VIP that is on the host behind the closed filter; null: none.</summary>
+    public IPAddress? ClosedButSet() => Addresses.FirstOrDefault(address => Filtered.Contains(address) && !Open.Contains(address));
 
     /// <summary>Renews the lifetimes of all addresses. False: they had expired, and are gone.</summary>
     public bool RenewLifetimes(Instant leaseEnd, Instant now)

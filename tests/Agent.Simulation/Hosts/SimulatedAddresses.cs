@@ -201,6 +201,7 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
         RenewLifetimes();
         Set.Add(address);
         _kernel.Addresses.Add(address);
+        LayerChecker.CheckAwake(_machine);
         _cluster.Gates.Appeared(_machine, address);
     }
 

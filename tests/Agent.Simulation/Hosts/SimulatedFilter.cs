@@ -8,8 +8,8 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Agent.Simulation.Hosts;
 
 /// <summary>
-/// The VIP filter of a simulated kernel, written by the agent's own <see cref="NftTransactions"/> and <see cref="VipCounters"/>. As on
-/// Linux, every write also restores tables that a reload has flushed.
+/// The VIP filter of a simulated kernel, written by the agent's own <see cref="NftTransactions"/>, <see cref="VipCounters"/> and
+/// <see cref="Linux.Gate.Dormancy"/>. As on Linux, every write also restores tables that a reload has flushed.
 /// </summary>
 internal sealed class SimulatedFilter(Machine machine) : IVipFilter
 {
@@ -25,6 +25,8 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
     public TimeSpan ShortestLease => TimeSpan.FromMilliseconds(10);
 
     public bool RefusesNextRenewal { get; set; }
+
+    private Dormancy Dormancy => field ??= new(SetHooks);
 
     public void Flush() => _flushed = true;
 
@@ -45,11 +47,14 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         if (!_installed && IsComplete)
             _kernel.Ebpf = new SimulatedEbpf(); // each process brings its own maps
         _kernel.Ebpf?.Follow(_kernel.Filtered, _kernel.Open);
+        _kernel.BareInterface = false;
         _installed = true;
         return null;
     }
 
     public Sentence? Remove() => Install(new Dictionary<IPAddress, string?>(), []);
+
+    public void Wake() => Dormancy.Wake();
 
     public void Stage(IReadOnlyList<IPAddress> addresses)
     {
@@ -86,6 +91,7 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
             return false;
         _kernel.Until = leaseEnd;
         SetTimeout(NftChange.Renew);
+        Dormancy.Review(EbpfSuffices(), machine.Now.Ticks); // the agent has a timer for this
         return true;
     }
 
@@ -95,6 +101,7 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         var closed = addresses.Where(_kernel.Open.Remove).ToList();
         if (closed.Count == 0)
             return;
+        Wake();
         closed.ForEach(address => _kernel.Ebpf?.Write(address, open: false));
         _transactions.Close(closed);
         if (_kernel.Flushed)
@@ -111,6 +118,19 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         return reason;
     }
 
+    private bool EbpfSuffices()
+    {
+        if (_kernel.Ebpf is null || _kernel.Open.Count == 0)
+            return false;
+        return Dormancy.IsDormant || _kernel.ClosedButSet() is null;
+    }
+
+    private bool SetHooks(bool hooked)
+    {
+        _kernel.Dormant = !hooked;
+        return true;
+    }
+
     private void SetTimeout(NftChange change, List<IPAddress>? added = null)
     {
         _transactions.Prepare(change, added, _kernel.Filtered);
@@ -119,5 +139,9 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         var (now, end) = (machine.Now, _kernel.Until + _kernel.Lateness);
         _kernel.Nftables.Now = now;
         _transactions.SetLease(change, _kernel.Open.Count == 0 || end <= now ? TimeSpan.Zero : end - now, added);
+        if (change != NftChange.Rewrite)
+            return;
+        _kernel.Dormant = false;
+        Dormancy.NoteHooks();
     }
 }

@@ -164,6 +164,7 @@ internal static class Actions
         known.Add("clients get no answer from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropClients()));
         known.Add("clients get answers from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropsClients = false));
         known.Add("the firewall is reloaded on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReloadFirewall()));
+        known.Add("an interface lacks the tc filters on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].BareInterface()));
         known.Add("the addresses are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveAddresses()));
         known.Add("the routes are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveRoutes()));
         known.Add("the link goes down on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].SetLink(LinkState.NoCarrier)));

@@ -41,7 +41,7 @@ internal sealed class Site : AgentCluster
 
     public void Ip(int host, params IEnumerable<string> lines) => Tool.Ip(Network.Host(host), lines);
 
-    /// <summary>Returns when the host owns the VIPs behind both layers of the filter, under a lease that a second node grants.</summary>
+    /// <summary>Returns when the host owns the VIPs and its filter has settled, under a lease that a second node grants.</summary>
     public void StartAgents(IReadOnlyList<string> vips, params IReadOnlyList<VirtualService> services)
     {
         List<Resource> resources = [.. vips.Select((vip, i) => new IpResource { Name = $"v{i}", Address = vip, Interface = "front" })];
@@ -58,6 +58,8 @@ internal sealed class Site : AgentCluster
         StartAll(topology, node => node.Name == NameOf(Host) ? Host : Member);
         WaitFor(vips);
         Run(Host, "nft list set inet clusterportal lease | grep expires; tc filter show dev front ingress | grep clusterportal");
+        Wait.Until(() => !Run(Host, "nft list table inet clusterportal").Contains(" hook ", StringComparison.Ordinal),
+            () => $"the inet table does not fall dormant\n{Logs()}", Patience, pauseMs: 500);
     }
 
     /// <summary>Kills the agents and deletes the VIP filter. The IPVS table, the sysctls and the VIPs stay.</summary>

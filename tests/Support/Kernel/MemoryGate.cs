@@ -38,6 +38,11 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
         }
     }
 
+    public void Wake()
+    {
+        // This filter is never dormant.
+    }
+
     public void Stage(IReadOnlyList<IPAddress> addresses)
     {
         // Opening is not slow here, so nothing is done in advance.
@@ -72,7 +77,7 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
 
     public void WaitForChange(CancellationToken cancellationToken)
     {
-        using var cancelled = cancellationToken.Register(Wake);
+        using var cancelled = cancellationToken.Register(Notify);
         lock (_open)
         {
             while ((!_tampered || _released) && !cancellationToken.IsCancellationRequested)
@@ -110,7 +115,7 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
     {
         lock (_open)
             _tampered = _held.Count > 0;
-        Wake();
+        Notify();
     }
 
     public bool Passes(IPAddress address)
@@ -121,7 +126,7 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
 
     private static TimeSpan Left(long leaseEnd) => TimeSpan.FromTicks(Math.Max(leaseEnd, 0) - BootClock.Ticks);
 
-    private void Wake()
+    private void Notify()
     {
         lock (_open)
             Monitor.PulseAll(_open);

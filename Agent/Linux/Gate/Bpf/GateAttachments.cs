@@ -20,9 +20,13 @@ internal sealed class GateAttachments(NetlinkClient route)
     private readonly TrafficControl _control = new(route);
     private readonly string _name = Prefix + Guid.NewGuid().ToString("N")[..8];
     private HashSet<int> _attached = [];
+    private bool _overtaken;
 
     /// <summary>Why an interface is without the programs; null when none is.</summary>
     public string? Refusal { get; private set; }
+
+    /// <summary>Each interface of the last <see cref="Follow"/> has the programs, and no other can let a packet skip them.</summary>
+    public bool SeeEveryPacket() => Refusal is null && !_overtaken && !_attached.Any(TcxPrograms.MayBeOn);
 
     /// <param name="programs">Null takes them off every interface.</param>
     /// <returns>An interface from which another program had removed them, or null.</returns>
@@ -31,6 +35,7 @@ internal sealed class GateAttachments(NetlinkClient route)
         var queues = _control.Queues();
         var attached = new HashSet<int>();
         string? restored = null, refusal = null;
+        _overtaken = false;
         foreach (var link in links)
         {
             try
@@ -59,6 +64,10 @@ internal sealed class GateAttachments(NetlinkClient route)
 
     private static bool IsOurs(TrafficFilter filter) => filter.Name?.StartsWith(Prefix, StringComparison.Ordinal) == true;
 
+    // A dump also has an entry without a handle for each priority in use.
+    private static bool MayPrecede(TrafficFilter filter, ushort priority) =>
+        filter.Handle != 0 && filter.Priority <= priority && !IsOurs(filter);
+
     // Ahead of the others where there is room, as a final verdict of theirs would skip ours. Different kinds cannot share a priority.
     private static ushort FreePriority(List<TrafficFilter> filters)
     {
@@ -79,9 +88,10 @@ internal sealed class GateAttachments(NetlinkClient route)
         {
             var filters = _control.Filters(link, hook);
             var ours = filters.Find(IsOurs);
+            var priority = ours?.Priority ?? FreePriority(filters);
+            _overtaken |= filters.Exists(filter => MayPrecede(filter, priority));
             if (ours?.Name == name)
                 continue;
-            var priority = ours?.Priority ?? FreePriority(filters);
             _control.Set(link, hook, new TrafficFilter(priority, Handle, name), programs.Program(link, hook));
             missing = true;
         }

@@ -65,6 +65,16 @@ internal static class GateMessages
         }
     }
 
+    /// <summary>Deletes its rules too.</summary>
+    public static void DeleteChain(this NftBatch batch, NftFamily family, string name)
+    {
+        using (batch.Begin(family, NftConstants.DeleteChain, 0))
+        {
+            batch.Writer.Put(NftConstants.ChainTable, batch.TableName);
+            batch.Writer.Put(NftConstants.ChainName, name);
+        }
+    }
+
     /// <summary>Adds or deletes one element.</summary>
     /// <param name="timeoutMilliseconds">After which the kernel takes it out by itself; 0: never.</param>
     public static void Element(this NftBatch batch, ushort message, NftSet set, ReadOnlySpan<byte> key, ulong timeoutMilliseconds = 0)

@@ -17,6 +17,15 @@ internal static class GateRules
     private static readonly (uint, int) Postrouting = (4, 500);
     private static readonly (uint, int) ArpOutput = (1, -500);
 
+    // Prerouting and postrouting see NAT for the VIP, but also others' packets: there the VIP must be a local address.
+    private static readonly HookChain[] Hooks =
+    [
+        new("prerouting", Prerouting, Incoming: true, LocalOnly: true),
+        new("input", Input, Incoming: true, LocalOnly: false),
+        new("output", Output, Incoming: false, LocalOnly: false),
+        new("postrouting", Postrouting, Incoming: false, LocalOnly: true),
+    ];
+
     // On Linux 6.1, a lookup that overlaps a renewal can miss both the old element and the new one. The same rule once more finds it.
     private const int LeaseLookups = 2;
 
@@ -30,17 +39,28 @@ internal static class GateRules
             WriteFrom(batch, ip);
         }
 
-        var patterns = GateTable.Versions.ToDictionary(ip => ip, ip => AddressPattern.Covering(
-            layout.Vips.Keys.Where(vip => (vip.AddressFamily == AddressFamily.InterNetworkV6) == (ip == GateTable.V6))));
-
-        // Prerouting and postrouting see NAT for the VIP, but also others' packets: there the VIP must be a local address.
-        WriteHook(batch, patterns, "prerouting", Prerouting, incoming: true, localOnly: true);
-        WriteHook(batch, patterns, "input", Input, incoming: true, localOnly: false);
-        WriteHook(batch, patterns, "output", Output, incoming: false, localOnly: false);
-        WriteHook(batch, patterns, "postrouting", Postrouting, incoming: false, localOnly: true);
+        foreach (var hook in Hooks)
+            WriteCheck(batch, hook.Check, hook.Incoming, hook.LocalOnly);
+        WriteHooks(batch, layout);
         WriteArp(batch);
         if (layout.Ports.Count > 0)
             WritePorts(batch, layout.Ports);
+    }
+
+    /// <summary>The chains through which IP packets enter the table.</summary>
+    public static void WriteHooks(NftBatch batch, GateLayout layout)
+    {
+        var patterns = GateTable.Versions.ToDictionary(ip => ip, ip => AddressPattern.Covering(
+            layout.Vips.Keys.Where(vip => (vip.AddressFamily == AddressFamily.InterNetworkV6) == (ip == GateTable.V6))));
+        foreach (var hook in Hooks)
+            WriteHook(batch, patterns, hook);
+    }
+
+    /// <summary>The table flag "dormant" does the same, but then <c>nft -j list ruleset</c> of nftables 1.0.6 prints garbage.</summary>
+    public static void DeleteHooks(NftBatch batch)
+    {
+        foreach (var hook in Hooks)
+            batch.DeleteChain(NftFamily.Inet, hook.Name);
     }
 
     private static void WritePorts(NftBatch batch, IReadOnlyList<int> ports)
@@ -61,22 +81,19 @@ internal static class GateRules
     }
 
     // Every packet of the host runs these rules. They only sort out what the check would certainly accept.
-    private static void WriteHook(NftBatch batch, Dictionary<IpVersion, List<AddressPattern>> patterns,
-        string chain, (uint, int) hook, bool incoming, bool localOnly)
+    private static void WriteHook(NftBatch batch, Dictionary<IpVersion, List<AddressPattern>> patterns, HookChain hook)
     {
-        var check = chain + "_check";
-        WriteCheck(batch, check, incoming, localOnly);
-        batch.Chain(NftFamily.Inet, chain, hook);
+        batch.Chain(NftFamily.Inet, hook.Name, hook.Place);
         foreach (var ip in GateTable.Versions)
         {
-            var lastWord = (incoming ? ip.Destination : ip.Source) + (uint)ip.Held.KeyLength - sizeof(uint);
+            var lastWord = (hook.Incoming ? ip.Destination : ip.Source) + (uint)ip.Held.KeyLength - sizeof(uint);
             foreach (var pattern in patterns[ip])
             {
-                Add(batch, NftFamily.Inet, chain, rule =>
+                Add(batch, NftFamily.Inet, hook.Name, rule =>
                 {
                     rule.Match(lastWord, pattern);
                     rule.MatchOutsideSet(PacketMeta.Family, GateTable.AllOpen);
-                    rule.Verdict(NftConstants.Goto, check);
+                    rule.Verdict(NftConstants.Goto, hook.Check);
                 });
             }
         }
@@ -202,5 +219,10 @@ internal static class GateRules
             using (writer.Nest(NftConstants.RuleExpressions))
                 write(new NftExpressions(writer));
         }
+    }
+
+    private sealed record HookChain(string Name, (uint, int) Place, bool Incoming, bool LocalOnly)
+    {
+        public string Check => Name + "_check";
     }
 }

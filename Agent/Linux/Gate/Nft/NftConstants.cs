@@ -11,6 +11,7 @@ internal static class NftConstants
     public const ushort GetTable = 1; // NFT_MSG_GETTABLE
     public const ushort DeleteTable = 2; // NFT_MSG_DELTABLE
     public const ushort NewChain = 3; // NFT_MSG_NEWCHAIN
+    public const ushort DeleteChain = 5; // NFT_MSG_DELCHAIN
     public const ushort NewRule = 6; // NFT_MSG_NEWRULE
     public const ushort NewSet = 9; // NFT_MSG_NEWSET
     public const ushort NewElement = 12; // NFT_MSG_NEWSETELEM

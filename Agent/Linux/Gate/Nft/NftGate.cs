@@ -14,15 +14,18 @@ internal sealed class NftGate
 
     private readonly Func<long> _clock;
     private readonly IReadOnlySet<IPAddress> _open;
+    private readonly Action _rewritten;
     private readonly NftWriter _writer;
     private readonly NftTransactions _transactions;
 
     /// <param name="clock">Reads <c>BootClock.Ticks</c>.</param>
     /// <param name="open">The open VIPs, which the caller changes before it tells this layer.</param>
-    public NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlySet<IPAddress> open)
+    /// <param name="rewritten">Called whenever the kernel has accepted new tables.</param>
+    public NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlySet<IPAddress> open, Action rewritten)
     {
         (_clock, _open, _writer) = (clock, open, new NftWriter(socket, open));
         _transactions = new NftTransactions(_writer, open);
+        _rewritten = rewritten;
     }
 
     private NftBatch Batch => _writer.Batch;
@@ -69,6 +72,17 @@ internal sealed class NftGate
         CommitOrRewrite(end: 0);
     }
 
+    /// <returns>False: the tables were written anew instead, with their hooks.</returns>
+    public bool SetHooks(bool hooked, long end)
+    {
+        _transactions.Begin();
+        if (hooked)
+            GateRules.WriteHooks(Batch, _writer.Layout);
+        else
+            GateRules.DeleteHooks(Batch);
+        return CommitOrRewrite(end);
+    }
+
     public void Remove()
     {
         _writer.Use(GateLayout.Empty);
@@ -88,10 +102,12 @@ internal sealed class NftGate
         _ = Batch.Commit();
     }
 
-    private void CommitOrRewrite(long end)
+    private bool CommitOrRewrite(long end)
     {
-        if (Batch.Commit().Errno != 0)
+        var committed = Batch.Commit().Errno == 0;
+        if (!committed)
             SetTimeout(NftChange.Rewrite, end);
+        return committed;
     }
 
     // A timeout counts from the moment at which the kernel gets it. After a slow call it is set again, shorter by twice the delay seen:
@@ -117,6 +133,8 @@ internal sealed class NftGate
             }
 
             answer.OrThrow("install the VIP filter");
+            if (change == NftChange.Rewrite)
+                _rewritten();
             var took = _clock() - before;
             if (milliseconds == 0 || took <= allowance + Tolerance)
                 return;
