@@ -26,6 +26,7 @@ public sealed class VipFilterTests(ITestOutputHelper output)
     public void A_hung_or_killed_owner_stays_silent_after_a_firewall_reload() => Tell(Quick, cluster =>
     {
         cluster.WaitForOwner(1);
+        WaitUntilDormant(cluster, 1);
         var saved = Path.Combine(cluster.StateOf(1), "saved.nft");
         On(cluster, 1, $"(echo flush ruleset; nft list ruleset) >{saved}");
         Tool.Signal(cluster[1], "STOP");
@@ -45,9 +46,10 @@ public sealed class VipFilterTests(ITestOutputHelper output)
 
     [RootFact]
     [Trait("Suite", "extended")]
-    public void A_hung_owner_does_not_answer_through_a_card_that_came_later() => Tell(Quick, cluster =>
+    public void A_hung_owner_answers_no_arp_through_a_card_that_came_later() => Tell(Quick, cluster =>
     {
         cluster.WaitForOwner(1);
+        WaitUntilDormant(cluster, 1);
         Tool.Signal(cluster[1], "STOP");
         WaitForTakeover(cluster, from: 1, to: 2);
         On(cluster, 1, "sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.default.rp_filter=0;"
@@ -94,6 +96,10 @@ public sealed class VipFilterTests(ITestOutputHelper output)
     private static void WaitForFilters(LabCluster cluster) => Wait.Until(
         () => ((int[])[1, 2]).All(host => On(cluster, host, "nft list tables").Contains("clusterportal", StringComparison.Ordinal)),
         () => "a director has no VIP filter");
+
+    private static void WaitUntilDormant(LabCluster cluster, int host) =>
+        cluster.Until(() => !On(cluster, host, "nft list table inet clusterportal").Contains(" hook ", StringComparison.Ordinal),
+            $"the table of host {host} does not fall dormant");
 
     // While two answer there is no owner to wait for, but a fault to report.
     private static void WaitForTakeover(LabCluster cluster, int from, int to) =>

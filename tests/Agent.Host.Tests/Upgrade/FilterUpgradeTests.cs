@@ -6,7 +6,10 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
-/// <summary>The VIP filter of 0.3.0 has other rules, sets and maps than today's, so a restart in place has to replace all of it.</summary>
+/// <summary>
+/// The VIP filter of 0.3.0 has other rules, sets and maps than today's, and 0.5.0 knows no dormant table. So a restart in place has to
+/// replace all of the filter.
+/// </summary>
 [Trait("Suite", "soak")]
 [Trait("Proves", "safety")]
 public sealed class FilterUpgradeTests : IDisposable
@@ -15,11 +18,21 @@ public sealed class FilterUpgradeTests : IDisposable
 
     private readonly VipCluster _cluster = new();
     private int _starts = 1;
+    private string _previousVersion = "";
 
     [RootFact]
-    public void An_owner_upgrades_and_rolls_back_without_a_lost_packet_and_falls_silent_when_it_hangs()
+    public void An_owner_upgrades_and_rolls_back_without_a_lost_packet_and_falls_silent_when_it_hangs() =>
+        UpgradeAndRollBack("0.3.0", "CLUSTERPORTAL_PREVIOUS_AGENT");
+
+    [RootFact]
+    public void The_fifth_release_is_not_left_with_a_dormant_table() => UpgradeAndRollBack("0.5.0", "CLUSTERPORTAL_FIFTH_AGENT");
+
+    public void Dispose() => _cluster.Dispose();
+
+    private void UpgradeAndRollBack(string version, string variable)
     {
-        var (previous, current) = (Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT"), AgentProgram.Released);
+        _previousVersion = version;
+        var (previous, current) = (Environment.GetEnvironmentVariable(variable), AgentProgram.Released);
         Assert.True(previous is not null && current is not null, "Run this with ./portal test NAME.");
         foreach (var host in _cluster.Network.Hosts)
             Install(host, previous);
@@ -40,9 +53,14 @@ public sealed class FilterUpgradeTests : IDisposable
         Hang(flush: false);
         Hang(flush: true);
         AssertFilterOf(isPrevious: false);
-    }
 
-    public void Dispose() => _cluster.Dispose();
+        // A killed agent hands nothing over, so its table is still dormant.
+        _cluster.Kill(1);
+        Install(1, previous);
+        _cluster.Start(1);
+        WaitUntilWhole();
+        AssertFilterOf(isPrevious: true);
+    }
 
     /// <summary>As a package does: the running program keeps its file.</summary>
     private void Install(int host, string program) => Tool.Run("install", program, _cluster.PathOf($"agent-0{host}"));
@@ -106,10 +124,13 @@ public sealed class FilterUpgradeTests : IDisposable
 
     private void AssertFilterOf(bool isPrevious)
     {
-        Assert.Equal(isPrevious, _cluster.Report(1).AgentVersion == "0.3.0");
-        Assert.Equal(!isPrevious, _cluster.Run(1, "nft list ruleset").Contains("all_open", StringComparison.Ordinal));
+        Assert.Equal(isPrevious, _cluster.Report(1).AgentVersion == _previousVersion);
+        Assert.Equal(!isPrevious || _previousVersion != "0.3.0", TableHas("all_open"));
+        _cluster.Until(() => TableHas(" hook ") == isPrevious, isPrevious ? "the table is dormant" : "the table does not fall dormant");
         Assert.Equal(["eth0 ingress", "eth0 egress", "eth1 ingress", "eth1 egress"], TcFilters().Select(line => line.Split(':')[0]));
     }
+
+    private bool TableHas(string text) => _cluster.Run(1, "nft list table inet clusterportal").Contains(text, StringComparison.Ordinal);
 
     /// <summary>A line for each filter on host 1, with its hook and the name that its process gave it.</summary>
     private string[] TcFilters() => _cluster.Run(1, "for link in eth0 eth1; do for hook in ingress egress; do "
