@@ -19,11 +19,12 @@ usage: ./portal bench VERB
   routed [RUNS [ROW]]
                    measure routed VIPs beside keepalived with BIRD and FRR; ROW is a part of a row's name
   active-active    count the connections that are reset when an active-active director comes or goes, in the lab
-  agent [NODES...] measure the cost of an idle agent and of each packet (default: clusters of 2, 5 and 16)
+  agent [NODES...] measure memory and major faults in the README's pair, and the cost of idle agents (default: 2, 5 and 16 nodes)
   observer         measure what the client tests of 1,000 VIPs cost a node
   ipvs [uml]       measure the director's table beside ipvsadm, keepalived and a bare loop, in the lab
   packets          measure the time for each packet on the owner, beside a host whose addresses were set by hand
   throughput       measure connections and packets a second through IPVS beside keepalived, under QEMU
+  ocf              measure a planned move of three OCF resources beside Pacemaker
   web [RUNS]       measure the downtime of Apache on NFS beside heartbeat and Pacemaker, on booted guests (default: 3 runs)
   connections      fail over with ten thousand established connections, in the lab
   checks [lab]     measure thousands of health checks; in the lab with keepalived beside them
@@ -44,7 +45,7 @@ bench() {
   case ${1:-help} in
     help | -h | --help) bench_usage ;;
     all | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      reliability | active-active | packets | throughput | import | dashboard | portal | memory | up | scale)
+      reliability | active-active | packets | throughput | import | dashboard | portal | memory | up | scale | ocf)
       if [[ $1 =~ ^(routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
     *) bench_usage >&2; fail "There is no verb \"bench $1\"." ;;
@@ -78,7 +79,7 @@ bench_lab_test() { # seconds, class, runs
 # Every published comparison, or the named ones. Each replaces its tables in docs/figures.md as soon as it ends.
 bench_all() { # [NAME...]
   local name failed=()
-  [ $# -gt 0 ] || set -- defaults failover reliability throughput checks agent
+  [ $# -gt 0 ] || set -- defaults failover reliability packets throughput checks agent scale ocf
   prepare_bench
   build_programs
   export PORTAL_FIGURES=$root/TestResults/figures
@@ -182,6 +183,7 @@ bench_import() {
 bench_agent() {
   [ $# -gt 0 ] || [ -n "${PORTAL_FIGURES:-}" ] || set -- 2 5 16
   prepare_bench
+  install_packages "haproxy|the service of the pair|have haproxy"
   dotnet "$benchmarks" agent "$@"
 }
 
@@ -189,6 +191,12 @@ bench_defaults() {
   prepare_bench
   install_packages "haproxy|the service of the pair|have haproxy"
   dotnet "$benchmarks" defaults
+}
+
+bench_ocf() {
+  prepare_bench
+  install_packages "pacemaker|stands beside the product|have pacemakerd" "corosync|its membership|have corosync"
+  dotnet "$benchmarks" ocf
 }
 
 bench_observer() {

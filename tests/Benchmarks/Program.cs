@@ -7,6 +7,7 @@ using ClusterPortal.Benchmarks.Failover;
 using ClusterPortal.Benchmarks.Fleet;
 using ClusterPortal.Benchmarks.Formats;
 using ClusterPortal.Benchmarks.Ipvs;
+using ClusterPortal.Benchmarks.Moves;
 using ClusterPortal.Benchmarks.Probes;
 using ClusterPortal.Benchmarks.Reliability;
 using ClusterPortal.Benchmarks.Routed;
@@ -70,6 +71,9 @@ switch (args)
         return 0;
     case ["defaults"]:
         DefaultsBenchmark.Run();
+        return 0;
+    case ["ocf"]:
+        OcfMoveBenchmark.Run();
         return 0;
     case ["loss"]:
         LossBenchmark.Run();

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>
@@ -19,7 +21,7 @@ public sealed class Roster
     internal ReadOnlySpan<byte> Utf8(int node) => _onTheWire[node];
 
     /// <summary>Whether each index means the same node in both.</summary>
-    internal bool Matches(Roster other) => _names.SequenceEqual(other._names);
+    internal bool Matches(Roster other) => CollectionsMarshal.AsSpan(_names).SequenceEqual(CollectionsMarshal.AsSpan(other._names));
 
     /// <summary>-1 when unknown.</summary>
     public int IndexOf(string name) => _names.IndexOf(name);

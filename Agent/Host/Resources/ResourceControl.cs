@@ -14,6 +14,10 @@ namespace ClusterPortal.Agent.Host.Resources;
 /// <param name="history">Shared by all controls of one agent.</param>
 internal sealed class ResourceControl(Resource resource, IResourceKind kind, ResourceHistory? history = null)
 {
+    /// <summary>Those of resource-agents. Their files may be on NFS, where no unmount would keep a second copy from writing.</summary>
+    private static readonly string[] DatabaseAgents =
+        ["db2", "galera", "ids", "mariadb", "mysql", "oraasm", "oracle", "pgsql", "redis", "SAPDatabase", "slapd", "sybaseASE"];
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
 
@@ -25,8 +29,8 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     /// The OCF API lets a stop succeed only when the resource has stopped. If an agent errs, the next probe finds the copy: too late for
     /// data, and never for a clone or a resource that is not monitored.
     /// </summary>
-    private bool HasCredibleStop => resource is OcfResource { Promotable: not true, OnEveryMember: false, MonitorIntervalMs: > 0 }
-        && !resource.Has(ResourceTraits.HoldsData);
+    private bool HasCredibleStop => resource is OcfResource { Promotable: not true, OnEveryMember: false, MonitorIntervalMs: > 0 } ocf
+        && !resource.Has(ResourceTraits.HoldsData) && !DatabaseAgents.Contains(ocf.Type, StringComparer.Ordinal);
 
     /// <summary>Null when it runs, or why not.</summary>
     public Sentence? Start(CancellationToken cancellation = default)

@@ -32,6 +32,7 @@ public sealed class QuickStopTests : IDisposable
     [InlineData("Filesystem", 10_000, false)]
     [InlineData("LVM-activate", 10_000, false)]
     [InlineData("VirtualDomain", 10_000, false)]
+    [InlineData("mysql", 10_000, false)]
     [InlineData("Thing", 0, false)]
     [InlineData("Thing", 10_000, true)]
     public void A_false_stop_is_refused_where_no_probe_would_find_it_in_time(string type, int intervalMs, bool clone)
