@@ -47,7 +47,8 @@ public sealed class Prediction
 
         (_status, _topology, _due) = (status, topology, topology);
         _owners = topology.Groups.ToDictionary(g => g.Name, g => RunnerOf(g.Name), StringComparer.Ordinal);
-        _cluster = new(Pinned(), [.. topology.Nodes.Select(n => (n.Name, ReportOf(n.Name)))], new(status, topology), new(cancellationToken));
+        var nodes = topology.Nodes.Select(n => (n.Name, ReportOf(n.Name))).ToList();
+        _cluster = new(Pinned(), nodes, new KnownHosts(status, topology), new VirtualTime(cancellationToken));
         _cutsNow = CutsNow();
         TellPings(topology, []);
         _cluster.Settle();

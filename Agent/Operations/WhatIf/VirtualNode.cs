@@ -61,7 +61,7 @@ internal sealed class VirtualNode : IdealHost
         Arm();
     }
 
-    /// <summary>Nodes with equal rosters share a heartbeat. For any other, the codec translates the indexes, as on a real network.</summary>
+    /// <summary>Nodes with equal rosters share a heartbeat. For any other, the codec translates the indexes.</summary>
     public void Hear(Heartbeat packet, VirtualNode sender)
     {
         var heard = _core.Roster.Matches(sender._core.Roster) ? packet : Translate(packet, sender._core.Roster);

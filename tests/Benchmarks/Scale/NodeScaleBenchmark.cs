@@ -52,7 +52,8 @@ internal static class NodeScaleBenchmark
         cluster.Until(AllRun, "the groups do not start");
 
         bool AllRun() => cluster.Network.Hosts.SelectMany(host => cluster.Report(host).Groups)
-            .GroupBy(group => group.Group, group => group.State, StringComparer.Ordinal).All(states => states.Contains(GroupState.Started));
+            .GroupBy(group => group.Group, group => group.State, StringComparer.Ordinal)
+            .All(states => states.Contains(GroupState.Started));
     }
 
     private static double CpuMs(VipCluster cluster, string arguments)
