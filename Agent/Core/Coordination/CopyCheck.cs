@@ -87,7 +87,7 @@ internal sealed class CopyCheck(
         {
             var report = members.ReportOf(member, group.Name);
             if (ran.Nodes.Contains(member) && step.Now < ran.CountsUntil)
-                failed |= report.State == GroupState.Failed; // its stop has just been verified, so it need not probe
+                failed |= report.State == GroupState.Failed; // it has just reported its stop, so it need not probe
             else if (report.Probe.State != ProbeState.None)
                 probers = probers.With(member);
         }
