@@ -64,7 +64,7 @@ public sealed class ReadinessCheck
         return check.Run(_ => false, cancellationToken).Risks;
     }
 
-    /// <summary>An operator waits for a plan, so it gets about two seconds. Each 32 groups make a step dearer by its basic cost.</summary>
+    /// <summary>An operator waits for a plan, so it gets about two seconds. The cost of a step grows with the groups.</summary>
     private static long StepsInPlan(ClusterTopology topology) => MostSteps / 3 / (1 + (topology.Groups.Count / 32));
 
     private FailoverReadiness Run(Func<Group, bool> isStopped, CancellationToken cancellationToken)
