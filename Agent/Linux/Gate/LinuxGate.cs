@@ -20,6 +20,7 @@ internal sealed class LinuxGate : IGate, IDisposable
     private readonly Func<long> _clock;
     private readonly HashSet<IPAddress> _open = [];
     private readonly NetlinkClient _route = new(NetlinkConstants.Route);
+    private readonly IpsecPolicies _ipsec = new();
     private readonly GateAttachments _attachments;
     private readonly NftRenewer _renewer;
     private readonly Dormancy _dormancy;
@@ -269,6 +270,7 @@ internal sealed class LinuxGate : IGate, IDisposable
             _notices?.Dispose();
             _socket?.Dispose();
             _route.Dispose();
+            _ipsec.Dispose();
         }
     }
 
@@ -380,7 +382,7 @@ internal sealed class LinuxGate : IGate, IDisposable
                 mayBeSet.UnionWith(_layout.Vips.Keys.Where(vip => !_open.Contains(vip)));
         }
 
-        return _attachments.SeeEveryPacket() && !HostSurvey.IsAnySet(_route, mayBeSet);
+        return _attachments.SeeEveryPacket() && !_ipsec.MayExist() && !HostSurvey.IsAnySet(_route, mayBeSet);
     }
 
     /// <param name="plan">Null in a repair.</param>

@@ -5,6 +5,7 @@ internal static class NetlinkConstants
 {
     public const int FamilyNetlink = 16; // AF_NETLINK, linux/socket.h
     public const int Route = 0; // NETLINK_ROUTE
+    public const int Xfrm = 6; // NETLINK_XFRM
     public const int Netfilter = 12; // NETLINK_NETFILTER
     public const int Generic = 16; // NETLINK_GENERIC
 

@@ -126,6 +126,15 @@ public sealed class LinuxGateDormancyTests : IDisposable
     }
 
     [NeedsBench]
+    public void The_table_is_awake_for_as_long_as_an_ipsec_policy_exists()
+    {
+        _bench.InNode($"ip xfrm policy add src {Vip} dir out tmpl src {NodeOf(Vip)} dst {ClientOf(Vip)} proto esp mode tunnel");
+        Settle(dormant: false);
+        _bench.InNode("ip xfrm policy flush");
+        Settle(dormant: true);
+    }
+
+    [NeedsBench]
     public void A_next_process_without_ebpf_wakes_the_table() => AssertSilentDespite(() => _gate = Owner(bpf: false));
 
     [NeedsBench]
