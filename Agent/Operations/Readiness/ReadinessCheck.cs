@@ -30,6 +30,9 @@ public sealed class ReadinessCheck
     /// <value>By the kind of a failure and the name of its node or path: whether to simulate it.</value>
     private Func<string, string, bool> IsWanted { get; init; } = (_, _) => true;
 
+    /// <value>The draft adds, removes or edits a heartbeat path.</value>
+    private bool ChangesPaths { get; init; }
+
     public static FailoverReadiness Of(
         ClusterStatus status, ClusterTopology topology, long mostSteps = MostSteps, CancellationToken cancellationToken = default)
     {
@@ -49,7 +52,10 @@ public sealed class ReadinessCheck
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(draft);
-        var check = new ReadinessCheck(DraftStatus.Of(status, before, draft, groups), draft, StepsInPlan(draft));
+        var check = new ReadinessCheck(DraftStatus.Of(status, before, draft, groups), draft, StepsInPlan(draft))
+        {
+            ChangesPaths = !before.Paths.SequenceEqual(draft.Paths),
+        };
         return check.Run(_ => false, cancellationToken);
     }
 
@@ -74,12 +80,7 @@ public sealed class ReadinessCheck
         var blind = view.Reports.Count == 0;
         if (_groups.Count == 0)
             return new(FailoverReadiness.NoGroups, failures, 0, []) { FromTopologyOnly = blind };
-        var done = 0;
-        // The likeliest risks come first, in case the steps run out.
-        foreach (var node in _status.Nodes.OrderByDescending(n => _groups.Count(g => view.ReportOf(n.Name)?.Runs(g.Name) == true)))
-            done += LoseNode(node.Name, cancellationToken) ? 1 : 0;
-        foreach (var path in _topology.Paths.Where(_ => _topology.Nodes.Count > 1))
-            done += LosePath(path, cancellationToken) ? 1 : 0;
+        var done = LoseEach(view, cancellationToken);
         foreach (var host in LastServers.Of(_status, _topology).GroupBy(s => s.Node, s => s.Service, StringComparer.Ordinal))
             _risks.Add(ReadinessRisks.OfLastServer(host.Key, [.. host]));
         foreach (var router in SingleRouters.Of(_status, _topology).GroupBy(s => s.Router, s => s.Group, StringComparer.Ordinal))
@@ -97,6 +98,28 @@ public sealed class ReadinessCheck
             : FailoverReadiness.Survives;
         return new(word, failures, done, _risks) { Stopped = stopped, FromTopologyOnly = blind };
     }
+
+    /// <summary>The likeliest risks come first, in case the steps run out.</summary>
+    /// <returns>The number of failures that were simulated.</returns>
+    private int LoseEach(ClusterView view, CancellationToken cancellationToken)
+    {
+        var done = 0;
+        if (ChangesPaths)
+            done += LosePaths(cancellationToken);
+        var ofPaths = _risks.ToList();
+        _risks.Clear();
+
+        var busiestFirst = _status.Nodes.OrderByDescending(n => _groups.Count(g => view.ReportOf(n.Name)?.Runs(g.Name) == true));
+        done += busiestFirst.Count(node => LoseNode(node.Name, cancellationToken));
+
+        _risks.AddRange(ofPaths); // The list always begins with the risks of nodes.
+        if (!ChangesPaths)
+            done += LosePaths(cancellationToken);
+        return done;
+    }
+
+    private int LosePaths(CancellationToken cancellationToken) =>
+        _topology.Nodes.Count > 1 ? _topology.Paths.Count(path => LosePath(path, cancellationToken)) : 0;
 
     private bool LoseNode(string node, CancellationToken cancellationToken)
     {

@@ -168,6 +168,17 @@ public sealed class ReadinessTests
     }
 
     [Fact]
+    public void A_plan_that_runs_out_of_steps_still_warns_of_the_last_path()
+    {
+        var large = Three with { Nodes = [.. Three.Nodes, .. Enumerable.Range(1, 29).Select(n => Node($"m{n}", NodeRole.Member))] };
+
+        var readiness = ReadinessCheck.After(Healthy(large), large, large with { Paths = [Lan] }, [new("vip", "a", "a", null, [])]);
+
+        Assert.True(readiness.Checked < readiness.Failures);
+        Assert.Contains(readiness.Risks, risk => risk is { Failure: ReadinessRisk.Path, Name: "lan" });
+    }
+
+    [Fact]
     public void A_change_is_judged_with_the_nodes_and_paths_that_it_adds()
     {
         var before = Pair with { Paths = [Lan] };
