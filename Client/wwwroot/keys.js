@@ -50,6 +50,7 @@
       const selection = getSelection();
       try {
         await navigator.clipboard.writeText(text);
+        document.querySelector('[data-copied]')?.removeAttribute('data-copied');
         copier.dataset.copied = 'true';
       } catch { // no clipboard without https: the text is chosen, Ctrl+C does the rest
         selection.selectAllChildren(document.getElementById(copier.dataset.copies));

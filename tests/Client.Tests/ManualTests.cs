@@ -49,6 +49,21 @@ public sealed class ManualTests
     }
 
     [Theory]
+    [InlineData("guides/pair", "Copy")]
+    [InlineData("zh-Hans/guides/pair", "复制")]
+    public void A_button_copies_one_whole_command_without_its_prompt_or_output(string address, string label)
+    {
+        var page = new HtmlParser().ParseDocument(ManualArticle.Find(address)!.Html);
+        var buttons = page.QuerySelectorAll("button");
+        var copied = buttons.Select(button => page.GetElementById(button.GetAttribute("data-copies")!)!.TextContent).ToList();
+
+        Assert.All(buttons, button => Assert.Equal(label, button.TextContent));
+        Assert.Contains(copied, text => text.Split('\n') is ["cat >> /etc/haproxy/haproxy.cfg <<EOF", .., "EOF"]);
+        Assert.All(copied, text => Assert.DoesNotMatch(@"lb1# |verdict  |\\$", text));
+        Assert.Contains(page.QuerySelectorAll("samp"), output => output.TextContent.StartsWith("verdict  ", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("../Server/Program.cs")]
     [InlineData("/etc/passwd")]
     [InlineData("images/demo.png")]

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using System.Text.RegularExpressions;
 using Markdig;
 using Markdig.Extensions.AutoIdentifiers;
 using Markdig.Extensions.Tables;
+using Markdig.Renderers;
 using Markdig.Renderers.Html;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
@@ -11,7 +11,7 @@ namespace ClusterPortal.Client.Model.Manual;
 
 /// <summary>A page of the manual as HTML, with links that work inside the dashboard.</summary>
 /// <param name="Language">Of the text, which need not be the dashboard's.</param>
-public sealed partial record ManualArticle(string Title, string Language, string Html)
+public sealed record ManualArticle(string Title, string Language, string Html)
 {
     private static readonly MarkdownPipeline Pipeline =
         new MarkdownPipelineBuilder().UsePipeTables().UseAutoIdentifiers(AutoIdentifierOptions.GitHub).Build();
@@ -37,18 +37,37 @@ public sealed partial record ManualArticle(string Title, string Language, string
         foreach (var code in document.Descendants<Table>().SelectMany(table => table.Descendants<CodeInline>()))
             code.Content = code.Content.Replace("\\|", "|", StringComparison.Ordinal);
         NameRows(document);
+        MarkReferences(document);
         // Keyboard users must be able to scroll what is wider than the page.
-        foreach (var block in document.Descendants<Block>().Where(b => b is Table or CodeBlock))
-            block.GetAttributes().AddProperty("tabindex", "0");
+        foreach (var table in document.Descendants<Table>())
+            table.GetAttributes().AddProperty("tabindex", "0");
         var language = file.Contains("/zh-Hans/", StringComparison.Ordinal) ? "zh-Hans" : "en";
         var passages = ManualPassage.Split(document).ToList();
-        var html = Prompt().Replace(document.ToHtml(Pipeline), "<b class=\"prompt\">$0</b>");
-        return new(passages[0].Title, language, html) { Passages = passages };
+        return new(passages[0].Title, language, ToHtml(document, language)) { Passages = passages };
     }
 
-    /// <summary>The hosts before a guide's command, as in <c>lb1,lb2#</c>. Nothing else tells a command from its output.</summary>
-    [GeneratedRegex(@"(?<=^|<pre><code[^>]*>)[a-z][a-z0-9,-]*#(?= )", RegexOptions.Multiline, 10_000)]
-    private static partial Regex Prompt();
+    private static string ToHtml(MarkdownDocument document, string language)
+    {
+        using var html = new StringWriter();
+        var renderer = new HtmlRenderer(html);
+        Pipeline.Setup(renderer);
+        // The buttons are part of the article, so they have its language.
+        var copyLabel = language == "en" ? "Copy" : "复制";
+        renderer.ObjectRenderers.Replace<CodeBlockRenderer>(new ManualCodeRenderer(copyLabel));
+        renderer.Render(document);
+        return html.ToString();
+    }
+
+    /// <summary>A problem's meaning and remedy need the page's whole width, so the style sheet puts them below the short cells.</summary>
+    private static void MarkReferences(MarkdownDocument document)
+    {
+        foreach (var table in document.Descendants<Table>())
+        {
+            var headings = table[0].Descendants<LiteralInline>().Select(heading => heading.Content.ToString()).ToList();
+            if (headings is ["Code", .., "Meaning", "Remedy"])
+                table.GetAttributes().AddClass("problems-reference");
+        }
+    }
 
     /// <summary>A link to source code has no target in the portal, so only its text stays.</summary>
     private static void Redirect(LinkInline link, string from)
