@@ -1,0 +1,56 @@
+using System.Text.RegularExpressions;
+using ClusterPortal.Server.Tests.Manual;
+using ClusterPortal.Tests.Support;
+
+namespace ClusterPortal.Server.Tests;
+
+/// <summary>How the package's launcher reads server.conf. In place of the portal, it starts a program that prints one setting.</summary>
+public sealed partial class ServerConfTests
+{
+    [Theory]
+    [InlineData("ConnectionString:Portal=Password=S3CRET", "line 2: ConnectionString:Portal is not a setting")]
+    [InlineData("Mail:Host=S3CRET", "line 2: Mail:Host is not a setting")]
+    [InlineData("MAIL__HOST=S3CRET", "line 2: MAIL__HOST is not a setting")]
+    [InlineData("Public_Url=S3CRET", "line 2: Public_Url is not a setting")]
+    [InlineData("URL=S3CRET", "line 2: URL is not a setting")]
+    [InlineData("Metrics:Token=S3CRET  # for Prometheus", "line 2: the value of Metrics:Token includes")]
+    [InlineData("Metrics:Token=\"S3CRET\"\t# for Prometheus", "line 2: the value of Metrics:Token includes")]
+    public void A_mistake_is_a_warning_without_the_value(string line, string warning)
+    {
+        var output = Launch($"Mail:From=started\n{line}");
+
+        Assert.Contains(warning, output, StringComparison.Ordinal);
+        Assert.DoesNotContain("S3CRET", output, StringComparison.Ordinal);
+        Assert.EndsWith("started\n", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("\uFEFF# saved on Windows\r\nmail:from = a#b\r\n", "a#b")]
+    [InlineData("Mail__From=\"a # b\"\nhttps_proxy=x\nPGSSLROOTCERT=x\nDOTNET_gcServer=0\nLogging:LogLevel:Default=Debug", "a # b")]
+    public void A_correct_file_causes_no_warning(string file, string sender) => Assert.Equal(sender + "\n", Launch(file));
+
+    [Fact]
+    public void Every_setting_of_the_manual_is_known()
+    {
+        var manual = File.ReadAllText(Path.Combine(ManualPage.Root, "docs/portal.md"));
+        var table = manual.Split("| Setting | Meaning |\n")[1].Split("\n\n")[0];
+        var firstCells = string.Concat(table.Split('\n').Select(row => row.Split('|')[1]));
+        var names = Name().Matches(firstCells).Select(name => name.Value).Except(["KeyPath", "Password"]).ToList();
+
+        Assert.Contains("Metrics:Token", names);
+        Assert.Equal("x\n", Launch(string.Concat(names.Select(name => $"{name}=x\n"))));
+    }
+
+    // Only root's launcher changes to the portal's user, who does not exist here.
+    private static string Launch(string settings) => Tool.Feed(settings, "bash", "-ec", """
+        prefix=$(mktemp -d); trap 'rm -r "$prefix"' EXIT; cd "$prefix"
+        cat >server.conf
+        install -D "$0" sbin/launcher
+        echo 'printenv MAIL__FROM' | install -D /dev/stdin lib/clusterportal/server/ClusterPortal.Server
+        id() { echo 1000; }; export -f id
+        PG_BIN=unused CLUSTERPORTAL_SERVER_CONF=server.conf sbin/launcher run 2>&1
+        """, Path.Combine(ManualPage.Root, "build/packaging/server/clusterportal-server"));
+
+    [GeneratedRegex(@"(?<=`)[\w:]+(?=`)", RegexOptions.None, 1_000)]
+    private static partial Regex Name();
+}
