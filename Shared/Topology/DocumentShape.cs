@@ -77,6 +77,9 @@ internal sealed class DocumentShape(List<SecretReference>? references)
             case (JsonTypeInfoKind.None, _):
                 Scalar(element, model);
                 break;
+            case (JsonTypeInfoKind.Object, _):
+                Add("wrong-type", WithForm($"{Name} must be {(Sentence)$"an object"}; it is {Shown(element)}.", model.Type, element));
+                break;
             default:
                 WrongType(model.Kind is JsonTypeInfoKind.Enumerable ? (Sentence)$"a list" : $"an object", element);
                 break;
@@ -145,7 +148,7 @@ internal sealed class DocumentShape(List<SecretReference>? references)
             if (!_words.TryGetValue(type, out var words))
                 _words[type] = words = Words(type, model.Options);
             if (kind is not JsonValueKind.String || !words.Contains(element.GetString(), StringComparer.Ordinal))
-                Add("unknown-word", $"{Name} must be one of {string.Join(", ", words)}; it is {Shown(element)}.");
+                Add("unknown-word", WithForm($"{Name} must be one of {string.Join(", ", words)}; it is {Shown(element)}.", type, element));
             return;
         }
 
@@ -187,6 +190,9 @@ internal sealed class DocumentShape(List<SecretReference>? references)
         [.. Enum.GetValuesAsUnderlyingType(type).Cast<object>().Select(v => JsonSerializer.Serialize(Enum.ToObject(type, v), options.GetTypeInfo(type)).Trim('"'))];
 
     private void WrongType(Sentence what, JsonElement element) => Add("wrong-type", $"{Name} must be {what}; it is {Shown(element)}.");
+
+    private static Sentence WithForm(Sentence refusal, Type type, JsonElement element) =>
+        FieldAdvice.Form(type, element.ToString()) is { } form ? Sentence.Join([refusal, (Sentence)$"Did you mean {form}?"]) : refusal;
 
     private static JsonTypeInfo Info(JsonTypeInfo parent, Type type) => parent.Options.GetTypeInfo(type);
 

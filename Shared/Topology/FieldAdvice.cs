@@ -28,6 +28,44 @@ internal static partial class FieldAdvice
         return ms % unit == 0 ? (long)(ms / unit) : null;
     }
 
+    /// <summary>The YAML for a word that keepalived, ldirectord or ipvsadm would take. Null if the word is not one of those.</summary>
+    /// <param name="type">Of the refused field.</param>
+    public static string? Form(Type type, string typed)
+    {
+        var word = typed.ToLowerInvariant();
+        if (type == typeof(ForwardingMethod))
+            return Forwarding(word);
+        if (type == typeof(CheckType))
+            return Check(word);
+        return type == typeof(Failback) ? FailbackForm(word) : null;
+    }
+
+    private static string? Forwarding(string word) => word switch
+    {
+        "dr" or "direct" or "route" or "gatewaying" or "gate" => "gate",
+        "nat" or "masquerade" or "masquerading" or "masq" => "masq",
+        "tun" or "tunnel" or "ipip" => "ipip",
+        _ => null,
+    };
+
+    private static string? Check(string word) => word switch
+    {
+        "tcp" or "tcp_check" => "connect",
+        "icmp" or "ping_check" => "ping",
+        "script" or "external" or "misc_check" => "command",
+        "http_get" => Check("http"),
+        "ssl_get" => Check("https"),
+        _ when CheckServices.Names.Contains(word, StringComparer.Ordinal) => $"{{ type: negotiate, service: {word} }}",
+        _ => null,
+    };
+
+    private static string? FailbackForm(string word) => word switch
+    {
+        "on" or "true" or "yes" or "preempt" => "{ mode: on }",
+        "off" or "false" or "no" or "nopreempt" => "{ mode: off }",
+        _ => null,
+    };
+
     /// <summary>One letter is missing, extra or wrong, or two are swapped.</summary>
     private static bool IsTypo(ReadOnlySpan<char> typed, ReadOnlySpan<char> field)
     {

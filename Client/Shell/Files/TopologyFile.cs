@@ -91,14 +91,22 @@ internal sealed partial class TopologyFile
         if (_edited is not null)
         {
             var named = pointer.Length > 0 ? TopologyEdits.PathOf(_edited, pointer) + ": " : "";
-            return $"{problem.Severity}: {named}{Position().Replace(problem.Message, "")}";
+            return $"{problem.Severity}: {named}{WithoutPlace(problem)}";
         }
 
         while (pointer.Length > 0 && !_places.ContainsKey(pointer))
             pointer = pointer[..Math.Max(0, pointer.LastIndexOf('/'))];
         var place = _places.TryGetValue(pointer, out var at) ? string.Create(CultureInfo.InvariantCulture, $":{at.Line}:{at.Column}") : "";
         var where = problem.Pointer.Length > 0 ? problem.Pointer + ": " : "";
-        return $"{Path}{place}: {problem.Severity}: {where}{Position().Replace(problem.Message, "")}";
+        return $"{Path}{place}: {problem.Severity}: {where}{WithoutPlace(problem)}";
+    }
+
+    /// <summary>The line begins with the position and the path, so the message need not repeat them.</summary>
+    private static string WithoutPlace(ValidationProblem problem)
+    {
+        var message = Position().Replace(problem.Message, "");
+        var repeatsPath = message.StartsWith(problem.Pointer + " ", StringComparison.Ordinal);
+        return repeatsPath ? "It" + message[problem.Pointer.Length..] : message;
     }
 
     private static JsonElement? ParseJson(string text)
