@@ -14,7 +14,7 @@ public sealed class PhrasebookTests : IDisposable
     public void Dispose() => CultureInfo.CurrentUICulture = _before;
 
     [Theory]
-    [InlineData("lb2 has lost quorum", "lb2 失去法定票数")]
+    [InlineData("lb2 has lost quorum", "lb2 失去仲裁")]
     [InlineData("Taken back: lb2 no longer hears lb1, web1.", "已回滚：lb2 收不到 lb1, web1 的心跳。")]
     [InlineData("web1 does not report. lb1 has lost quorum", "web1 does not report. lb1 has lost quorum")]
     [InlineData("lb1: 192.0.2.21:80 takes no new connections at the moment.", "lb1：192.0.2.21:80 目前不接收新连接。")]
@@ -25,7 +25,7 @@ public sealed class PhrasebookTests : IDisposable
     public void Text_is_told_by_the_template_it_was_made_from(string english, string chinese) => Assert.Equal(chinese, Phrasebook.Tell(english));
 
     [Fact]
-    public void A_node_may_be_called_like_a_word() => Assert.Equal("path 失去法定票数", Phrasebook.Tell("path has lost quorum"));
+    public void A_node_may_be_called_like_a_word() => Assert.Equal("path 失去仲裁", Phrasebook.Tell("path has lost quorum"));
 
     [Fact]
     public void English_readers_read_it_as_it_is()
