@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Formats.Pacemaker.Pcs;
@@ -5,7 +6,7 @@ using ClusterPortal.Shared.Formats.Pacemaker.Pcs;
 namespace ClusterPortal.Shared.Formats;
 
 /// <summary>The files of one import by format. Those that are not read get one line that says why.</summary>
-internal sealed class ImportFiles
+internal sealed partial class ImportFiles
 {
     /// <summary>XML may be one long line; in other formats such a line is damage, and costly to read.</summary>
     public const int LongestLine = 65_536;
@@ -57,6 +58,7 @@ internal sealed class ImportFiles
             _all.AddRange(unpacked);
             KeepalivedFolders.MarkIncluded(_all);
         }
+        RefuseCrmSessions();
         Templates.Refuse(_all);
         KeepalivedFolders.MarkFragments(_all);
         RefuseUnusable();
@@ -113,6 +115,24 @@ internal sealed class ImportFiles
 
     private ImportOutcome Severity(SourceFile file) =>
         file.Kind is FormatKind.Unknown or FormatKind.Script && _all.Count > 1 ? ImportOutcome.Warning : ImportOutcome.Error;
+
+    /// <summary>Another reader would skip the session's commands, and the cluster would lack their resources or constraints.</summary>
+    private void RefuseCrmSessions()
+    {
+        foreach (var file in _all.Where(f => f is { IsRefused: false, Kind: not FormatKind.Crm }))
+        {
+            if (file.Lines.FirstOrDefault(line => CrmCommand().IsMatch(line.Clean)) is not { } command)
+                continue;
+            file.Refuse(ImportOutcome.Error,
+                $"This crm session cannot be read whole. Import the output of \"cibadmin -Q\" or \"crm configure show\" instead.",
+                command.Number);
+        }
+    }
+
+    /// <summary>A prompt of the crm shell with a command that may change the configuration.</summary>
+    [GeneratedRegex(@"^\s*crm\([^)]{0,80}\)[\w ]{0,40}#\s*(?!(show|status|verify|commit|exit|quit|bye|cd|up|end)\b)\w",
+        RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex CrmCommand();
 
     private void RefuseUnusable()
     {

@@ -6,6 +6,7 @@ namespace ClusterPortal.Shared.Formats;
 public static class ImportText
 {
     private const int DeepestFolder = 8;
+    private const int MostPlaces = 5;
 
     public static bool HasErrors(ImportReport report)
     {
@@ -13,20 +14,25 @@ public static class ImportText
         return report.Topology is null || report.Problems.Any(p => p.Severity == "error");
     }
 
-    /// <summary>The start of a report: what will behave differently, and the open questions.</summary>
+    /// <summary>The start of a report: the groups, what will behave differently, the other warnings, and the open questions.</summary>
     public static IEnumerable<string> Summary(ImportReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
-        var open = report.Questions.Where(q => !q.Answered).ToList();
+        return [.. Groups(report), .. Findings(report)];
+    }
+
+    internal static IEnumerable<string> Groups(ImportReport report) => report.Topology is { } topology ? GroupOutline.Lines(topology) : [];
+
+    internal static IEnumerable<string> Findings(ImportReport report)
+    {
+        var differences = report.Differences.Select(difference => WithPlaces(difference.Message, difference.Places));
+        var open = report.Questions.Where(question => !question.Answered && !IsNamedByFolder(question, report));
         return
         [
-            report.Differences.Count == 0 ? "What will behave differently: nothing that the import knows of."
-                : "What will behave differently:",
-            .. report.Differences.Select(d => $"  - {d.Message}{(d.Places.Count == 0 ? "" : $" ({string.Join(", ", d.Places)})")}"),
-            .. open.Count == 0 ? [] : (string[])["What the files do not say:"],
-            .. open.Select(q =>
-            $"  - {q.Message} --answer "
-            + $"{q.Key}={(q.Choices.Count > 0 ? string.Join('|', q.Choices) : q.Kind.ToString().ToUpperInvariant())}"),
+            .. Section("What will behave differently:", differences)
+                .DefaultIfEmpty("What will behave differently: nothing that the import knows of."),
+            .. Section("Other warnings:", OtherWarnings(report)),
+            .. Section("What the files do not say:", open.Select(WithFlag)),
         ];
     }
 
@@ -60,6 +66,36 @@ public static class ImportText
                 .Order(StringComparer.Ordinal)
                 : (IEnumerable<string>)[path]).Distinct(StringComparer.Ordinal).Take(ImportLimits.MaxFiles + 1),
         ];
+    }
+
+    private static IEnumerable<string> Section(string heading, IEnumerable<string> entries)
+    {
+        var lines = entries.Select(entry => "  - " + entry).ToList();
+        return lines.Count == 0 ? [] : lines.Prepend(heading);
+    }
+
+    private static IEnumerable<string> OtherWarnings(ImportReport report) => report.Lines
+        .Where(line => line.Outcome is ImportOutcome.Warning)
+        .GroupBy(line => line.Message, line => $"{line.File}:{line.Line}", StringComparer.Ordinal)
+        .Where(places => !report.Differences.Any(difference => places.Key.Contains(difference.Message, StringComparison.Ordinal)))
+        .Select(places => WithPlaces(places.Key, [.. places.Take(MostPlaces)]));
+
+    private static string WithPlaces(string message, IReadOnlyList<string> places) =>
+        places.Count == 0 ? message : $"{message} ({string.Join(", ", places)})";
+
+    private static string WithFlag(ImportQuestion question)
+    {
+        var value = question.Choices.Count > 0 ? string.Join('|', question.Choices) : question.Kind.ToString().ToUpperInvariant();
+        return $"{question.Message} --answer {question.Key}={value}";
+    }
+
+    /// <summary>The manual says to put each node's files into a folder with its name. A lone node's folder may have any name.</summary>
+    private static bool IsNamedByFolder(ImportQuestion question, ImportReport report)
+    {
+        if (question.Key != $"name.{question.Suggested}" || report.Topology?.Nodes.Count == 1)
+            return false;
+        var files = report.Lines.Select(line => line.File).Distinct(StringComparer.Ordinal);
+        return files.Any(file => $"/{file}".Contains($"/{question.Suggested}/", StringComparison.Ordinal));
     }
 
     /// <summary>

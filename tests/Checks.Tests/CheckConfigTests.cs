@@ -54,12 +54,12 @@ public sealed class CheckConfigTests
     }
 
     [Fact]
-    public void A_folder_is_read_with_answers_and_the_report_starts_with_the_differences()
+    public void A_folder_is_read_with_answers_and_the_report_starts_with_the_groups_and_the_differences()
     {
         using var output = new StringWriter(CultureInfo.InvariantCulture);
         string[] folder = [Path.Combine(Here(), "..", "Shared.Tests", "Fixtures", "lvs-nat")];
         Assert.Equal(ExitCodes.Ok, CheckConfigCommand.Check(folder, output, ["name.director=lb1"]));
-        Assert.StartsWith("What will behave differently:", output.ToString(), StringComparison.Ordinal);
+        Assert.Matches(@"^(Group .*; owner lb1, no standby; .*\n)+What will behave differently:", output.ToString());
         Assert.DoesNotContain("--answer name.director", output.ToString(), StringComparison.Ordinal);
         Assert.Contains("--answer name.director", Check(folder).Said, StringComparison.Ordinal);
     }

@@ -21,7 +21,7 @@ internal static class ImportCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var name = new Option<string>("--name") { Description = "The new cluster's name. Default: as with --cluster." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show how each line is imported, and create nothing." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Print the report, and create nothing. With -o json, list every line." };
         var timing = new Option<string>("--timing")
         {
             Description = "Keep the heartbeat timing of the files, or use ClusterPortal's faster default.",
@@ -62,15 +62,13 @@ internal static class ImportCommand
         var preview = await session.Portal.PostAsync("import?dryRun=true", body);
         var report = CliJson.Read<ImportReport>(preview);
         if (isDryRun)
-            session.Printer.Print(preview, () => report.Lines.Where(line => line.Outcome != ImportOutcome.Empty).Select(Describe));
-        // What matters most comes last, where it stays on the screen.
+            session.Printer.Print(preview, () => ImportText.Groups(report));
         string[] findings =
         [
-            .. report.Lines.Where(line => !isDryRun && line.Outcome is ImportOutcome.Warning).Select(Describe),
+            .. isDryRun ? ImportText.Findings(report) : ImportText.Summary(report),
             .. report.Notes.Where(note => report.Differences.All(d => d.Message != note.Message)).Select(note => "note: " + note.Message),
             .. report.PossibleVoters.Where(possible => request.Voters.All(voter => voter.Address != possible.Address))
                 .Take(MostVoters).Select(v => $"note: a real server can vote: --voter {v.Name}={v.Address}"),
-            .. ImportText.Summary(report),
             .. report.Lines.Where(line => line.Outcome is ImportOutcome.Error).Select(Describe),
             .. report.Problems.Select(problem => $"{problem.Severity}: {problem.Pointer}: {problem.Message}"),
         ];
@@ -78,7 +76,11 @@ internal static class ImportCommand
         if (ImportText.HasErrors(report))
             throw new CliException(ExitCode.Invalid, "The files cannot be imported, and nothing was created. Fix the errors shown above.");
         if (isDryRun)
+        {
+            Terminal.Note("Nothing was created. To create the cluster, run the command without --dry-run.");
             return;
+        }
+
         var created = await session.Portal.PostAsync("import", body);
         session.Printer.Print(created, () =>
             [$"Created cluster {created["name"]}. Add each node from the dashboard, or with \"clusterportal create node-command\"."]);

@@ -14,6 +14,7 @@ internal sealed class SourceLine
     private readonly List<(ImportOutcome Outcome, Sentence Message)> _said = [];
     private readonly List<(int Column, Sentence What)> _dirt = [];
     private readonly List<(int Start, int Length)> _secrets = [];
+    private Dictionary<Sentence, WarningKind>? _kinds;
     private ImportOutcome? _outcome;
     private int _column;
 
@@ -51,7 +52,7 @@ internal sealed class SourceLine
     /// <value>The column at which its comment begins, if the reader knows.</value>
     public int? CommentAt { get; set; }
 
-    /// <value>The warnings of its readers: each says what will behave differently.</value>
+    /// <value>The warnings of its readers.</value>
     public IEnumerable<Sentence> Warnings => _said.Where(s => s.Outcome is ImportOutcome.Warning).Select(s => Blotted(s.Message));
 
     /// <summary>"ha.cf line 3", for messages on other lines.</summary>
@@ -64,6 +65,16 @@ internal sealed class SourceLine
     public void Ignored(Sentence message) => Say(ImportOutcome.Ignored, message);
 
     public void Warning(int column, Sentence message) => Say(ImportOutcome.Warning, message, column);
+
+    public void Warning(int column, WarningKind kind, Sentence message)
+    {
+        _kinds ??= [];
+        _kinds[message] = kind;
+        Warning(column, message);
+    }
+
+    public IEnumerable<Sentence> WarningsOf(WarningKind kind) =>
+        _said.Where(said => said.Outcome is ImportOutcome.Warning && KindOf(said.Message) == kind).Select(said => Blotted(said.Message));
 
     public void Error(int column, Sentence message) => Say(ImportOutcome.Error, message, column);
 
@@ -101,7 +112,10 @@ internal sealed class SourceLine
         if (_outcome is null && !IsComment && Token.Split(Clean) is { Count: > 0 } words)
             Error(words[0].Column, $"This line was not understood. Fix or remove it.");
         var (outcome, column) = (_outcome ?? ImportOutcome.Empty, _column);
-        var said = _said.OrderBy(s => (s.Outcome is not ImportOutcome.Error, s.Outcome is not ImportOutcome.Warning))
+        // After a warning that the line has no effect, a reader's "Tracked." would contradict it.
+        var hasEffect = _kinds is null;
+        var said = _said.Where(s => hasEffect || s.Outcome is not ImportOutcome.Applied)
+            .OrderBy(s => (s.Outcome is not ImportOutcome.Error, s.Outcome is not ImportOutcome.Warning))
             .Select(s => s.Message).Distinct().ToList();
         var dirt = _dirt.Count == 0 || outcome is ImportOutcome.Empty ? []
             : _dirt.FindAll(d => d.Column < (CommentAt ??= Comment()) && !IsSecret(d.Column - 1));
@@ -117,6 +131,8 @@ internal sealed class SourceLine
         var text = InlineSecrets.Hide(Blotted(outcome));
         return new ImportLine(File, Number, Math.Max(1, column), text, outcome, message.ToString()) { Said = message };
     }
+
+    private WarningKind KindOf(Sentence warning) => _kinds?.GetValueOrDefault(warning) ?? WarningKind.Difference;
 
     private int Comment()
     {

@@ -27,7 +27,8 @@ internal static class KeepalivedBlocks
             else if (open.Count >= Deepest)
                 part.Source.Error(part.Column, $"Blocks are nested deeper than {Deepest}.");
             else if (last is null)
-                part.Source.Warning(part.Column, $"This brace has no partner. Like keepalived, the import skips it.");
+                part.Source.Warning(part.Column, WarningKind.AsBefore,
+                    $"This brace has no partner. Like keepalived, the import skips it.");
             else
                 open.Push((last.Block, part));
             if (part.Text == "{" && last?.Line != part.Source)
@@ -54,7 +55,7 @@ internal static class KeepalivedBlocks
     private static void Close(Stack<(List<Statement> Block, KeepalivedLine Brace)> open, KeepalivedLine brace)
     {
         if (!open.TryPop(out var opened))
-            brace.Source.Warning(brace.Column, $"This brace has no partner. Like keepalived, the import skips it.");
+            brace.Source.Warning(brace.Column, WarningKind.AsBefore, $"This brace has no partner. Like keepalived, the import skips it.");
         else if (opened.Brace.Source != brace.Source)
             brace.Source.Applied($"Closes the block from line {opened.Brace.Source.Number}.");
     }
@@ -65,6 +66,7 @@ internal static class KeepalivedBlocks
         if (block.Exists(statement => statement.Name is "vrrp_instance" or "virtual_server"))
             brace.Source.Error(brace.Column, $"This {{ is never closed.");
         else
-            brace.Source.Warning(brace.Column, $"This block is not closed. Like keepalived, the import ends it with the file.");
+            brace.Source.Warning(brace.Column, WarningKind.AsBefore,
+                $"This block is not closed. Like keepalived, the import ends it with the file.");
     }
 }

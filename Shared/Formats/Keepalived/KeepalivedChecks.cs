@@ -46,7 +46,7 @@ internal static class KeepalivedChecks
         if (check.Service is "http" or "https" ? statement.Find("url") is null
             : check.Type is CheckType.Command && statement.Find("misc_path") is not { Value.Length: > 0 })
         {
-            statement.Lose($"This block is incomplete. Like keepalived, the import skips it.");
+            statement.Lose(WarningKind.AsBefore, $"This block is incomplete. Like keepalived, the import skips it.");
             return null;
         }
 

@@ -98,7 +98,7 @@ internal static class KeepalivedDirectives
             statement.Lose(loss);
     }
 
-    public static void Unknown(Statement statement, IEnumerable<string> taken) => statement.Lose(
+    public static void Unknown(Statement statement, IEnumerable<string> taken) => statement.Lose(WarningKind.AsBefore,
         $"keepalived 2 does not know {statement.Name} in this block and skips it. So does the import."
         + $"{Spelling.Meant(taken.Where(keyword => keyword != statement.Name), statement.Name)}");
 

@@ -12,7 +12,7 @@ internal sealed record KeepalivedForwarding(ForwardingMethod Method, Tunnel? Tun
     {
         if (statement.Value is not ("NAT" or "DR" or "TUN"))
         {
-            statement.Line.Warning(statement.Column,
+            statement.Line.Warning(statement.Column, WarningKind.AsBefore,
                 $"keepalived supports only NAT, DR and TUN, and skips this line. So does the import; the default is NAT.");
             return null;
         }

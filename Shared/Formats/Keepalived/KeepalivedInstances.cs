@@ -115,7 +115,8 @@ internal static class KeepalivedInstances
         else
             entry.Line.Error(entry.Words[0].Column, $"{entry.Name} is not an IP address.");
         if (entry.Words.Count > 1 && entry.Value is not ("min_ttl" or "max_ttl"))
-            entry.Line.Warning(entry.Column, $"Like keepalived, the import reads only the first entry of this line.");
+            entry.Line.Warning(entry.Column, WarningKind.AsBefore,
+                $"Like keepalived, the import reads only the first entry of this line.");
     }
 
     /// <summary>keepalived clears nopreempt and preempt_delay where they contradict other settings.</summary>
@@ -128,13 +129,14 @@ internal static class KeepalivedInstances
         var delay = block.Last("preempt_delay");
         var delayMs = delay?.Milliseconds(zero: true, mostSeconds: 1_000) ?? 0;
         if (never is not null && cleared)
-            never.Lose(
+            never.Lose(WarningKind.AsBefore,
                 $"keepalived ignores this with state MASTER or priority 255, and so does the import: "
                 + $"this node takes the group from one with a lower priority.");
         else if (never is not null)
             instance.Failback = new Failback { Mode = FailbackMode.Off };
         else if (delayMs > 0 && (cleared || strict))
-            delay!.Lose($"keepalived ignores this with state MASTER, priority 255 or strict mode, and so does the import.");
+            delay!.Lose(WarningKind.AsBefore,
+                $"keepalived ignores this with state MASTER, priority 255 or strict mode, and so does the import.");
         else if (delayMs > 0)
             instance.Failback = new Failback { Mode = FailbackMode.After, AfterMs = delayMs };
     }
@@ -148,7 +150,8 @@ internal static class KeepalivedInstances
         if (version == 2 && !instance.IsIpv6 && interval % 1_000 != 0)
         {
             instance.AdvertMs = Math.Max(1, (interval + 500) / 1_000) * 1_000;
-            advert.Line.Warning(advert.Column, $"VRRP version 2 has only whole seconds. Like keepalived, the import rounds this value.");
+            advert.Line.Warning(advert.Column, WarningKind.AsBefore,
+                $"VRRP version 2 has only whole seconds. Like keepalived, the import rounds this value.");
         }
     }
 }

@@ -13,7 +13,7 @@ internal static partial class KeepalivedLostFailover
         foreach (var statement in files.SelectMany(file => file.Statements).Where(RunsProgram))
         {
             if (stops(statement))
-                statement.Line.Warning(statement.Column,
+                statement.Line.Warning(statement.Column, WarningKind.LostFailover,
                     $"This script stops or restarts keepalived, which no longer moves the VIPs. "
                     + $"To fail over, let a tracked script exit with 1, and remove its weight.");
             else if (statement.Name == "script" && looks(statement))
@@ -42,7 +42,8 @@ internal static partial class KeepalivedLostFailover
             return (Least: preference.Score + changes.Where(w => w < 0).Sum(), Most: preference.Score + changes.Where(w => w > 0).Sum());
         }).OrderByDescending(range => range.Most).ThenByDescending(range => range.Least).ToList();
         if (ranges.Skip(1).All(other => other.Most <= ranges[0].Least))
-            line.Warning(1, $"The weights of {group.Name} are too small to put another node first, so these checks never move it. "
+            line.Warning(1, WarningKind.LostFailover,
+                $"The weights of {group.Name} are too small to put another node first, so these checks never move it. "
                 + $"To fail over, let the check exit with 1, and remove its weight.");
     }
 
@@ -55,7 +56,7 @@ internal static partial class KeepalivedLostFailover
             && (matches(command) || scripts.Overlaps(command.Split(' ', '/', '\'', ';')));
     }
 
-    private static void WarnOfDependence(Statement statement) => statement.Line.Warning(statement.Column,
+    private static void WarnOfDependence(Statement statement) => statement.Line.Warning(statement.Column, WarningKind.LostFailover,
         $"This check looks for keepalived, which the take-over ends. Remove its condition from the topology before that.");
 
     private static bool RunsProgram(Statement statement) =>

@@ -124,7 +124,8 @@ internal sealed class KeepalivedPool
         var (at, (method, tunnel)) = (_last["sorry_server"], _sorryForwarding ?? Forwarding);
         if (method is not ForwardingMethod.Ipip && address.IsIpv6() != key.Ipv6)
         {
-            at.Line.Warning(at.Column, $"Only TUN can mix IPv4 and IPv6. Like keepalived, the import skips this server.");
+            at.Line.Warning(at.Column, WarningKind.AsBefore,
+                $"Only TUN can mix IPv4 and IPv6. Like keepalived, the import skips this server.");
             return null;
         }
 
@@ -199,7 +200,8 @@ internal sealed class KeepalivedPool
         else
             statement.Line.Warning(statement.Column, $"The scheduler {statement.Value} is not supported, so {_scheduler} applies.");
         if (statement.Words.Skip(2).Any(word => IpvsSchedulers.FlagNames.Contains(word.Text, StringComparer.Ordinal)))
-            statement.Line.Warning(statement.Words[2].Column, $"Like keepalived, the import reads only the first entry of this line.");
+            statement.Line.Warning(statement.Words[2].Column, WarningKind.AsBefore,
+                $"Like keepalived, the import reads only the first entry of this line.");
     }
 
     private void Flag(Statement statement)
@@ -207,6 +209,7 @@ internal sealed class KeepalivedPool
         if (IpvsSchedulers.FlagFits(statement.Name, _scheduler))
             _flags.Add(statement.Name);
         else
-            statement.Lose($"keepalived takes this flag only after the line that names its scheduler. So does the import.");
+            statement.Lose(WarningKind.AsBefore,
+                $"keepalived takes this flag only after the line that names its scheduler. So does the import.");
     }
 }

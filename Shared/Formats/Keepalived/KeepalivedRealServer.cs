@@ -61,7 +61,8 @@ internal sealed class KeepalivedRealServer
     {
         if (_server.Forwarding is not ForwardingMethod.Ipip && IsIpv6 != key.Ipv6)
         {
-            Block.Line.Warning(Block.Column, $"Only TUN can mix IPv4 and IPv6. Like keepalived, the import skips this server.");
+            Block.Line.Warning(Block.Column, WarningKind.AsBefore,
+                $"Only TUN can mix IPv4 and IPv6. Like keepalived, the import skips this server.");
             return null;
         }
 

@@ -20,7 +20,7 @@ internal sealed class KeepalivedServers(List<Statement> file, KeepalivedBudget b
         var keys = Keys(block, pool.EffectiveProtocol).TakeWhile(_ => budget.Entries(block.Line, 1 + pool.Count)).ToList();
         block.Line.Applied($"A virtual service.");
         if (pool.Count == 0)
-            block.Line.Warning(block.Column, $"This block is incomplete. Like keepalived, the import skips it.");
+            block.Line.Warning(block.Column, WarningKind.AsBefore, $"This block is incomplete. Like keepalived, the import skips it.");
         else if (pool.Protocol is null && keys.Exists(key => key.Fwmark == 0))
             block.Line.Warning(block.Column, $"No protocol is set. As in keepalived, this is a UDP service.");
         if (pool.Count == 0 || budget.IsExhausted)
@@ -47,7 +47,8 @@ internal sealed class KeepalivedServers(List<Statement> file, KeepalivedBudget b
             return Keys(block, skip: 1, protocol);
         if (_groups[block.Word(2) ?? ""].FirstOrDefault() is { } group)
             return group.Block.TakeWhile(_ => budget.Entries(block.Line, 1)).SelectMany(entry => Keys(entry, skip: 0, protocol));
-        block.Line.Warning(block.Words[^1].Column, $"{block.Word(2)} is not defined in this file. Like keepalived, the import skips it.");
+        block.Line.Warning(block.Words[^1].Column, WarningKind.AsBefore,
+            $"{block.Word(2)} is not defined in this file. Like keepalived, the import skips it.");
         return [];
     }
 

@@ -36,7 +36,7 @@ internal static class KeepalivedTrackers
         if (!int.TryParse(weight, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             || number is < -254 or > 254)
         {
-            statement.Line.Warning(statement.Column,
+            statement.Line.Warning(statement.Column, WarningKind.AsBefore,
                 $"A weight is a number from -254 to 254. Like keepalived, the import skips this one.");
             return condition;
         }
@@ -114,7 +114,7 @@ internal static class KeepalivedTrackers
 
     private static NodeCondition? Incomplete(Statement block)
     {
-        block.Line.Warning(block.Column, $"This block is incomplete. Like keepalived, the import skips it.");
+        block.Line.Warning(block.Column, WarningKind.AsBefore, $"This block is incomplete. Like keepalived, the import skips it.");
         return null;
     }
 

@@ -66,7 +66,8 @@ internal sealed class KeepalivedTracking(string type, string name)
                 continue;
             entry.Line.Applied($"Tracked.");
             if (entry.Words.Count > 1 && entry.Value != "weight")
-                entry.Line.Warning(entry.Column, $"Like keepalived, the import reads only the first entry of this line.");
+                entry.Line.Warning(entry.Column, WarningKind.AsBefore,
+                    $"Like keepalived, the import reads only the first entry of this line.");
             var condition = KeepalivedTrackers.Weighted(defined, entry);
             if (owner && position is null && condition.Weight != 0)
             {
@@ -80,7 +81,7 @@ internal sealed class KeepalivedTracking(string type, string name)
             // keepalived logs that it ignores the weight of an interface in a sync group, but applies it.
             if (condition.Weight != 0 && (owner || (synced && condition is not InterfaceCondition)))
             {
-                entry.Lose(
+                entry.Lose(WarningKind.AsBefore,
                     $"keepalived ignores weighted tracking in an instance that has priority 255 or is in a sync group. "
                     + $"So does the import.");
                 continue;
@@ -97,9 +98,10 @@ internal sealed class KeepalivedTracking(string type, string name)
         if (keyword == "track_interface" && KeepalivedValues.IsInterface(entry.Name))
             return KeepalivedTrackers.Link(entry.Name);
         if (!file.Trackers.TryGetValue((keyword, entry.Name), out var tracker))
-            entry.Lose($"{entry.Name} is not defined in this file. Like keepalived, the import skips it.");
+            entry.Lose(WarningKind.AsBefore, $"{entry.Name} is not defined in this file. Like keepalived, the import skips it.");
         else if (tracker.Position > position)
-            entry.Lose($"{entry.Name} is defined after this instance, so keepalived does not track it. Neither does the import.");
+            entry.Lose(WarningKind.AsBefore,
+                $"{entry.Name} is defined after this instance, so keepalived does not track it. Neither does the import.");
         else
             return tracker.Condition;
         return null;

@@ -26,7 +26,8 @@ internal static class KeepalivedUrls
             case "path":
                 statement.Line.Applied($"Asks for {value}.");
                 if (statement.Words.Skip(2).Any(word => word.Text is "status_code" or "digest" or "regex"))
-                    statement.Line.Warning(statement.Column, $"Like keepalived, the import reads only the first entry of this line.");
+                    statement.Line.Warning(statement.Column, WarningKind.AsBefore,
+                        $"Like keepalived, the import reads only the first entry of this line.");
                 return check with { Request = value };
             case "virtualhost":
                 statement.Line.Applied($"With the host name {value}.");
@@ -79,7 +80,8 @@ internal static class KeepalivedUrls
         }
 
         if (statement.Words.Skip(1).Any(w => w.Text is not [>= '0' and <= '9', ..]))
-            statement.Line.Warning(statement.Column, $"Like keepalived, the import reads only the first entry of this line.");
+            statement.Line.Warning(statement.Column, WarningKind.AsBefore,
+                $"Like keepalived, the import reads only the first entry of this line.");
         statement.Line.Applied($"Accepts the status {list}.");
         return check with { Statuses = $"{check.Statuses} {list}".TrimStart() };
     }

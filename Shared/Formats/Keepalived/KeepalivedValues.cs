@@ -25,9 +25,11 @@ internal static class KeepalivedValues
     }
 
     /// <summary>The statement, and any block behind it, is not carried out.</summary>
-    public static void Lose(this Statement statement, Sentence difference)
+    public static void Lose(this Statement statement, Sentence difference) => statement.Lose(WarningKind.Difference, difference);
+
+    public static void Lose(this Statement statement, WarningKind kind, Sentence warning)
     {
-        statement.Line.Warning(statement.Words[0].Column, difference);
+        statement.Line.Warning(statement.Words[0].Column, kind, warning);
         foreach (var inner in statement.Block)
             inner.Ignore($"Belongs to an unsupported block.");
     }

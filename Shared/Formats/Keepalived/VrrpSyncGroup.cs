@@ -30,7 +30,7 @@ internal sealed record VrrpSyncGroup(Statement Block, List<VrrpInstance> Members
         if (members.Count > 0)
             block.Line.Translated($"{string.Join(", ", members.Select(member => member.Name))} become one group: they move together.");
         else
-            block.Lose($"This block is incomplete. Like keepalived, the import skips it.");
+            block.Lose(WarningKind.AsBefore, $"This block is incomplete. Like keepalived, the import skips it.");
         return new VrrpSyncGroup(block, members, tracking, keepsWeights);
     }
 
@@ -39,7 +39,8 @@ internal sealed record VrrpSyncGroup(Statement Block, List<VrrpInstance> Members
         foreach (var word in entry.Words)
         {
             if (file.Instances.Find(instance => instance.Name == word.Text) is not { } member)
-                entry.Line.Warning(word.Column, $"{word.Text} is not defined in this file. Like keepalived, the import skips it.");
+                entry.Line.Warning(word.Column, WarningKind.AsBefore,
+                    $"{word.Text} is not defined in this file. Like keepalived, the import skips it.");
             else if (members.Contains(member) || file.SyncGroupOf(member) is not null)
                 entry.Line.Warning(word.Column, $"{word.Text} is declared twice. The first one applies.");
             else

@@ -198,7 +198,9 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
     {
         var files = Path.Combine(AppContext.BaseDirectory, "lvs-dr-pair");
         await _user.FailsAsync(4, "ha.cf:1:1: error: ", "import", _user.Write("ha.cf", "nonsense 1\n"));
-        Assert.Contains("haresources:", await _user.OkAsync("import", files, "--accept-split-risk", "--dry-run"),
+        Assert.Contains("owner lvs-master, standby lvs-", await _user.OkAsync("import", files, "--accept-split-risk", "--dry-run"),
+            StringComparison.Ordinal);
+        Assert.Contains("\"applied\"", await _user.OkAsync("import", files, "--accept-split-risk", "--dry-run", "-o", "json"),
             StringComparison.Ordinal);
         Assert.Null(portal.Live.Find(_name));
         await _user.OkAsync("import", files, "--accept-split-risk");

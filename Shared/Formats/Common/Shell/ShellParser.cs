@@ -128,6 +128,9 @@ internal sealed class ShellParser(List<Word> words)
                 patterns.Add(Operand());
             Expect(")");
             choice.Arms.Add((patterns, Sequence()));
+            // Without ;; the next pattern was read as a command, up to its parenthesis.
+            if (Next.Text == ")")
+                throw new ShellException(Next.Line, $"Shell syntax error: the branch before this line does not end with ;;. Add it.");
             Take(";;");
         }
         return choice;

@@ -35,7 +35,8 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
         }
         catch (ShellException e)
         {
-            (e.Line ?? walk.Current ?? file.Lines[0]).Error(1, e.Said);
+            var outcome = _declares || MayDeclare(file) ? ImportOutcome.Error : ImportOutcome.Warning;
+            (e.Line ?? walk.Current ?? file.Lines[0]).Say(outcome, e.Said);
         }
         var addresses = _commands.Finish(isDirector: _declares);
         foreach (var line in _parsed.Keys.Append(file).SelectMany(f => f.Lines).Where(l => !l.Said && Token.Split(l.Clean).Count > 0))
@@ -53,6 +54,10 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
         }
         return addresses;
     }
+
+    /// <summary>A real server's script declares no service, so the import does not need it.</summary>
+    private static bool MayDeclare(SourceFile file) => file.Statements.Any(statement =>
+        statement.Contains("ipvs", StringComparison.OrdinalIgnoreCase) || statement.Contains(" -A", StringComparison.Ordinal));
 
     private ShellSyntax Parse(SourceFile file) =>
         _parsed.TryGetValue(file, out var known) ? known : _parsed[file] = new ShellParser(new ShellLexer(file.Lines).Read()).Script();

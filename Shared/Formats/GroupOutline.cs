@@ -1,0 +1,82 @@
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Formats;
+
+/// <summary>What an import has understood, in one line for each group: its addresses, owner, standby and checks.</summary>
+internal static class GroupOutline
+{
+    private const int MostNames = 6;
+
+    public static IEnumerable<string> Lines(ClusterTopology topology) =>
+        topology.Groups.Select(group => $"Group {group.Name}: {Contents(group)}; {Placement(topology, group)}; {Checks(topology, group)}.");
+
+    private static string Contents(Group group)
+    {
+        var addresses = group.Resources.OfType<IpResource>().Select(Address);
+        var others = group.Resources.Where(resource => resource is not (IpResource or DirectorResource)).Select(resource => resource.Name);
+        return List(addresses.Concat(others).DefaultIfEmpty("no address"));
+    }
+
+    private static string Address(IpResource vip) =>
+        vip.PrefixLength is { } length ? FormattableString.Invariant($"{vip.Address}/{length}") : vip.Address;
+
+    private static string Placement(ClusterTopology topology, Group group)
+    {
+        if (group.Disabled)
+            return "stopped";
+        var nodes = topology.Nodes.Select(node => node.Name).Where(node => MayRun(topology, group, node)).OrderByDescending(Score).ToList();
+        if (nodes.Count == 0)
+            return "no node may run it";
+        if (group.OnEveryMember)
+            return $"runs on each of {List(nodes)}";
+        if (nodes.Count == 1)
+            return $"owner {nodes[0]}, no standby";
+        var partners = Partners(topology, group);
+        if (partners.Count > 0)
+            return $"runs with {List(partners)} on one of {List(nodes)}";
+        if (Score(nodes[0]) == Score(nodes[1]))
+            return $"runs on one of {List(nodes)}";
+        return $"owner {nodes[0]}, standby {List(nodes.Skip(1))}";
+
+        long Score(string node) => group.ScoreOf(node, weight: 0);
+    }
+
+    /// <summary>The groups whose owner decides this group's. A clone has no single owner.</summary>
+    private static List<string> Partners(ClusterTopology topology, Group group)
+    {
+        var tied = group.Constraints.Where(tie => tie.Kind == ConstraintKind.With).Select(tie => tie.Group);
+        return [.. tied.Where(name => topology.Groups.Any(other => other.Name == name && !other.OnEveryMember))];
+    }
+
+    private static bool MayRun(ClusterTopology topology, Group group, string node)
+    {
+        if (node == topology.Quorum.Witness)
+            return false;
+        var needsDirector = group.Resources.Any(resource => resource is IpResource or DirectorResource);
+        if (needsDirector && !topology.MayDirect(node))
+            return false;
+        return group.PreferenceOf(node) is { } preference ? preference.Score >= 0 : !group.PreferredOnly;
+    }
+
+    private static string Checks(ClusterTopology topology, Group group)
+    {
+        var checks = (group.Conditions ?? []).Select(condition => condition.Name).ToList();
+        checks.AddRange(group.Resources.Where(IsMonitoredService).Select(resource => $"monitor of {resource.Name}"));
+        var services = topology.VirtualServices.Where(service => service.Group == group.Name);
+        checks.AddRange(services.Where(HasCheck).Select(service => $"real servers of {service.Name}"));
+        return checks.Count == 0 ? "no check of a service" : $"checks: {List(checks)}";
+    }
+
+    private static bool IsMonitoredService(Resource resource) =>
+        resource is not (IpResource or DirectorResource or RouteResource or RuleResource) && resource.MonitorIntervalMs != 0;
+
+    private static bool HasCheck(VirtualService service) =>
+        service.RealServers.Any(server => (server.Check ?? service.Check).Type is not (CheckType.On or CheckType.Off));
+
+    private static string List(IEnumerable<string> names)
+    {
+        var all = names.ToList();
+        var shown = string.Join(", ", all.Take(MostNames));
+        return all.Count <= MostNames ? shown : FormattableString.Invariant($"{shown} and {all.Count - MostNames} more");
+    }
+}
