@@ -33,6 +33,22 @@ public sealed class ManualQuestionTests
     [InlineData("everyday#add-a-user", "How do I reset a password?")]
     [InlineData("changes#", "undo a change")]
     [InlineData("guides/backup#back-up", "backup the portal")]
+    [InlineData("everyday#sorry-server", "sorry server", "How do I show a maintenance page?")]
+    [InlineData("everyday#change-the-scheduler", "change the scheduler", "round robin")]
+    [InlineData("everyday#limit", "connection limit", "limit the connections of a backend")]
+    [InlineData("everyday#change-a-health", "change the health check URL", "health check interval")]
+    [InlineData("everyday#add-a-second-port", "add a second port", "HTTPS health check")]
+    [InlineData("everyday#add-a-udp", "UDP service")]
+    [InlineData("everyday#remove-a-virtual", "delete a virtual service")]
+    [InlineData("everyday#remove-a-vip", "remove a VIP")]
+    [InlineData("everyday#change-a-nodes", "change the IP address of a node")]
+    [InlineData("everyday#change-the-heartbeat", "heartbeat port")]
+    [InlineData("guides/floating-ip#add-a-second-heartbeat", "second heartbeat path")]
+    [InlineData("load-balancing#turn-on", "connection sync", "How do I verify connection sync?")]
+    [InlineData("security#change-the-join", "change the join secret", "a colleague leaves")]
+    [InlineData("guides/backup#restore-an-export", "restore an export", "restore the config without a portal")]
+    [InlineData("guides/backup#replace", "replace a dead node")]
+    [InlineData("troubleshooting#change-the-log", "log level")]
     public void The_search_puts_the_answer_first(string answer, params string[] questions) => Assert.All(questions, question =>
         Assert.StartsWith("manual/" + answer, ManualSearch.Find(question, "en")[0].Link, StringComparison.Ordinal));
 
