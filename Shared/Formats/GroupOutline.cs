@@ -24,14 +24,17 @@ internal static class GroupOutline
     {
         if (group.Disabled)
             return "stopped";
-        var nodes = topology.Nodes.Select(node => node.Name).Where(node => MayRun(topology, group, node)).OrderByDescending(Score).ToList();
+        if (group.Unmanaged == true)
+            return "not managed";
+        var online = topology.Nodes.Where(node => !node.Standby).Select(node => node.Name);
+        var nodes = online.Where(node => MayRun(topology, group, node)).OrderByDescending(Score).ToList();
         if (nodes.Count == 0)
             return "no node may run it";
         if (group.OnEveryMember)
             return $"runs on each of {List(nodes)}";
         if (nodes.Count == 1)
             return $"owner {nodes[0]}, no standby";
-        var partners = Partners(topology, group);
+        var partners = Partners(topology, group).Where(other => !other.OnEveryMember).Select(other => other.Name).ToList();
         if (partners.Count > 0)
             return $"runs with {List(partners)} on one of {List(nodes)}";
         if (Score(nodes[0]) == Score(nodes[1]))
@@ -41,12 +44,10 @@ internal static class GroupOutline
         long Score(string node) => group.ScoreOf(node, weight: 0);
     }
 
-    /// <summary>The groups whose owner decides this group's. A clone has no single owner.</summary>
-    private static List<string> Partners(ClusterTopology topology, Group group)
-    {
-        var tied = group.Constraints.Where(tie => tie.Kind == ConstraintKind.With).Select(tie => tie.Group);
-        return [.. tied.Where(name => topology.Groups.Any(other => other.Name == name && !other.OnEveryMember))];
-    }
+    /// <summary>The groups that this one must run with.</summary>
+    private static IEnumerable<Group> Partners(ClusterTopology topology, Group group) => group.Constraints
+        .Where(tie => tie.Kind == ConstraintKind.With)
+        .SelectMany(tie => topology.Groups.Where(other => other.Name == tie.Group));
 
     private static bool MayRun(ClusterTopology topology, Group group, string node)
     {
@@ -62,6 +63,7 @@ internal static class GroupOutline
     {
         var checks = (group.Conditions ?? []).Select(condition => condition.Name).ToList();
         checks.AddRange(group.Resources.Where(IsMonitoredService).Select(resource => $"monitor of {resource.Name}"));
+        checks.AddRange(Partners(topology, group).Where(other => other.OnEveryMember).Select(clone => $"clone {clone.Name}"));
         var services = topology.VirtualServices.Where(service => service.Group == group.Name);
         checks.AddRange(services.Where(HasCheck).Select(service => $"real servers of {service.Name}"));
         return checks.Count == 0 ? "no check of a service" : $"checks: {List(checks)}";

@@ -51,6 +51,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
             && !await ApproveAsync(request, before.Status))
             return;
         await (ForLocalAgent(request, self) is { } local ? TellAgentAsync(local, watch) : CarryOutAsync(request, before.Status, watch));
+        if (!IsDryRun)
+            NextStep.Print(request);
     }
 
     /// <summary>The local agent takes these without a plan, so they also work where the cluster cannot be read.</summary>

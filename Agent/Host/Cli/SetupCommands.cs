@@ -62,6 +62,7 @@ internal sealed class SetupCommands
             node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
             if (!Has(import))
                 await FirstTrial.RunAsync(topology, node, Approval.Of(parsed, time, cancel), Console.Out);
+            WarnOfSplitBrain(topology);
             Start(state, JoinSecret.ForNew(topology), node);
             FirstAnswer.Await(state.Path, Console.Out);
             Console.WriteLine($"Copy {state.Standalone.SecretFile} to each other node, and run there: clusterportal-agent join < FILE");
@@ -93,17 +94,19 @@ internal sealed class SetupCommands
         return command;
     }
 
+    private static void WarnOfSplitBrain(ClusterTopology topology)
+    {
+        if (topology.Quorum.Policy != QuorumPolicy.TwoNode)
+            return;
+        Console.WriteLine("If the two nodes lose contact, both take the VIP (split-brain); \"clusterportal-agent join --witness\" "
+            + "on any third machine ends that risk.");
+    }
+
     private static void Start(StateDirectory state, JoinSecret secret, string node, bool standby = false)
     {
         var topology = secret.Topology;
         secret.Install(state, node, standby);
         Console.WriteLine($"This host is {node} of cluster {topology.Name}. Open UDP port {Joining.Ports(topology)} between the nodes.");
-        if (topology.Quorum.Policy == QuorumPolicy.TwoNode)
-        {
-            Console.WriteLine("If the two nodes lose contact, both take the VIP (split-brain); \"clusterportal-agent join --witness\" "
-                + "on any third machine ends that risk.");
-        }
-
         if (standby)
             Console.WriteLine("The other nodes only observe, so this one is in standby. After the take-over, run online here.");
         if (Predecessor.Names(Predecessor.Find()) is [_, ..] found)

@@ -26,8 +26,11 @@ internal static class ActionCommands
             var started = OperationRequest.HasPlan(kind) ? await ActionForecast.StartAsync(session, cluster, kind, body)
                 : TakeOverStart.Handles(kind) ? await TakeOverStart.StartAsync(session, cluster, kind, body)
                 : await session.Portal.PostAsync($"{cluster}/actions/{kind}", body);
-            if (started is not null)
-                await Operations.FollowAsync(session, cluster, started);
+            if (started is null)
+                return;
+            await Operations.FollowAsync(session, cluster, started);
+            if (session.Printer.IsTable)
+                NextStep.Print(verb.RequestOf(session.Args));
         });
     }
 

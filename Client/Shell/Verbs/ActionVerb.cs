@@ -28,7 +28,8 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
         new(OperationKind.Restart, "Stop and start a group where it runs.", Group),
         new(OperationKind.Cleanup, "Clear a group's fail count, and retry a stop that failed.",
             Group, Node.Optional("Only on this node. Default: wherever it failed or is blocked.")),
-        new(OperationKind.Drain, "Send a real server no new connections, and wait until its last one has closed.", Service, Server),
+        new(OperationKind.Drain, "Send a real server no new connections, and wait until its last one has closed, "
+            + "or the service's drainSeconds have passed.", Service, Server),
         new(OperationKind.Undrain, "Return a drained real server to service.", Service, Server),
         new(OperationKind.Fence, "Fence a node with its fence device.", Target),
         new(OperationKind.ConfirmFenced, "Confirm that a node is powered off. If it is not, shared data can be corrupted.", Target),

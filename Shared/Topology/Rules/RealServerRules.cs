@@ -32,6 +32,7 @@ internal static class RealServerRules
             if (AddressForm.Check(server.Address, pointer + "/address", findings) is not { } ip)
                 continue;
             Family(ip, address, server.Forwarding, pointer + "/address", findings);
+            Loopback(ip, address, server.Forwarding, pointer + "/forwarding", findings);
             if (server.Port is >= 0 and <= 65_535 && service.Port is >= 0 and <= 65_535 && !seen.TryAdd(IpvsCompiler.DestinationKey(service, server), i))
                 findings.Error(pointer, "duplicate-real-server",
                     $"{IpvsCompiler.ServerName(service, server)} is already a real server of {service.Name}.");
@@ -39,8 +40,19 @@ internal static class RealServerRules
         if (service.Fallback is not { } fallback)
             return;
         Port(service, fallback.Port, fallback.Forwarding, at + "/fallback/port", findings);
-        if (AddressForm.Check(fallback.Address, at + "/fallback/address", findings) is { } to)
-            Family(to, address, fallback.Forwarding, at + "/fallback/address", findings);
+        if (AddressForm.Check(fallback.Address, at + "/fallback/address", findings) is not { } to)
+            return;
+        Family(to, address, fallback.Forwarding, at + "/fallback/address", findings);
+        Loopback(to, address, fallback.Forwarding, at + "/fallback/forwarding", findings);
+    }
+
+    /// <summary>IPVS drops a packet from another host that NAT would send to a loopback address.</summary>
+    private static void Loopback(IPAddress server, IPAddress? service, ForwardingMethod forwarding, string at, Findings findings)
+    {
+        if (service is not null && IPAddress.IsLoopback(service))
+            return;
+        if (forwarding is ForwardingMethod.Masq && IPAddress.IsLoopback(server))
+            findings.Warning(at, "no-effect", $"With masq (NAT), no client reaches {server}. Use gate, with the service's own port.");
     }
 
     private static void Numbers(RealServer server, string at, Findings findings)

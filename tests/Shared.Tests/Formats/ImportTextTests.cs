@@ -37,6 +37,7 @@ public class ImportTextTests
     [InlineData("", "runs on one of n1, n2")]
     [InlineData("location l vip 50: n2", "owner n2, standby n1")]
     [InlineData("location l vip -inf: n1", "owner n2, no standby")]
+    [InlineData("rsc_defaults is-managed=false", "not managed")]
     [InlineData("colocation c inf: vip web", "runs with web on one of n1, n2")]
     public void An_owner_is_named_only_if_the_files_choose_one(string rule, string placement) =>
         Assert.Contains($"Group vip: 192.0.2.100/24; {placement}; no check of a service.",
