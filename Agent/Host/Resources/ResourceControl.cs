@@ -30,7 +30,8 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     /// data, and never for a clone or a resource that is not monitored.
     /// </summary>
     private bool HasCredibleStop => resource is OcfResource { Promotable: not true, OnEveryMember: false, MonitorIntervalMs: > 0 } ocf
-        && !resource.Has(ResourceTraits.HoldsData) && !DatabaseAgents.Contains(ocf.Type, StringComparer.Ordinal);
+        && !resource.Has(ResourceTraits.HoldsData) && !DatabaseAgents.Contains(ocf.Type, StringComparer.Ordinal)
+        && !_history.HasLeftCopy(resource.Name);
 
     /// <summary>Null when it runs, or why not.</summary>
     public Sentence? Start(CancellationToken cancellation = default)
@@ -94,8 +95,13 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     }
 
     /// <summary>Where its group does not run. A status that fails shows no copy, and must not make a later stop doubtful.</summary>
-    public bool HasCopy(CancellationToken cancellation) =>
-        Ask(TimeSpan.Zero, cancellation) is { Condition: ResourceCondition.Running } or { InUse: true };
+    public bool HasCopy(CancellationToken cancellation)
+    {
+        var isFound = Ask(TimeSpan.Zero, cancellation) is { Condition: ResourceCondition.Running } or { InUse: true };
+        if (isFound)
+            _history.FoundCopy(resource.Name);
+        return isFound;
+    }
 
     /// <summary>As <see cref="Start"/>, of what a probe has found. A start program might launch a second daemon.</summary>
     public Sentence? Adopt(CancellationToken cancellation) =>

@@ -13,6 +13,12 @@ internal sealed class ResourceHistory
 {
     private readonly ConcurrentDictionary<string, bool> _mayRun = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (Resource Declared, Instant At)> _seenStopped = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _leftCopies = new(StringComparer.Ordinal);
+
+    /// <summary>A probe has found it running where it should not, so its stop may lie. That counts until the agent restarts.</summary>
+    public void FoundCopy(string resource) => _leftCopies[resource] = true;
+
+    public bool HasLeftCopy(string resource) => _leftCopies.ContainsKey(resource);
 
     public bool NeverRan(string resource) => _mayRun.TryGetValue(resource, out var mayRun) && !mayRun;
 

@@ -24,7 +24,7 @@ internal static class Wording
         Find(move.IsFailover ? "Headline_FailingOver" : "Headline_Moving")!.Replace("{node}", move.From, StringComparison.Ordinal);
 
     public static string Sentence(Verdict verdict) =>
-        Say("Verdict_" + verdict.Word, verdict.Data.GetValueOrDefault("variant") ?? verdict.Data.GetValueOrDefault("reason"), verdict.Data)
+        Opening(verdict)
         + (verdict.Data.TryGetValue("clients", out var clients)
             ? " " + Say("VerdictClients", verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
@@ -67,6 +67,21 @@ internal static class Wording
         if (data.TryGetValue("more", out var more) && data.TryGetValue("address", out var first))
             data["address"] = $"{first} (+{more})";
         return Say("Event_" + happened.Kind, variant, data);
+    }
+
+    /// <summary>A long list of VIPs would push their owner off the screen, so it becomes their number.</summary>
+    private static string Opening(Verdict verdict)
+    {
+        const int mostNamed = 4;
+        var data = new Dictionary<string, string>(verdict.Data, StringComparer.Ordinal);
+        var vips = data.GetValueOrDefault("address", "").Split(", ").Length;
+        if (verdict.Word == VerdictWord.Healthy && vips > mostNamed)
+        {
+            data["variant"] = "several";
+            data["n"] = vips.ToString(CultureInfo.InvariantCulture);
+        }
+
+        return Say("Verdict_" + verdict.Word, data.GetValueOrDefault("variant") ?? data.GetValueOrDefault("reason"), data);
     }
 
     private static string Say(string key, string? variant, IReadOnlyDictionary<string, string> data) =>

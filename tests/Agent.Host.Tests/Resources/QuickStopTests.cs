@@ -43,6 +43,15 @@ public sealed class QuickStopTests : IDisposable
     }
 
     [Fact]
+    public void Once_a_probe_has_found_a_copy_no_stop_is_trusted()
+    {
+        var control = Control(Thing with { StopTimeoutMs = 1_000 }, "exit 0");
+        Assert.True(control.HasCopy(CancellationToken.None));
+        Assert.Null(control.Adopt(CancellationToken.None));
+        Assert.NotNull(control.StopHealthy(CancellationToken.None));
+    }
+
+    [Fact]
     public void After_a_failed_stop_only_the_status_counts()
     {
         var control = Control(Thing with { StopTimeoutMs = 600_000 }, "case $(wc -l <$0.calls) in 1) exit 1;; 6) exit 7;; esac");
