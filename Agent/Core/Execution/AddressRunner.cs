@@ -34,14 +34,21 @@ internal sealed class AddressRunner(
     public void Stage(IReadOnlyList<IpResource> vips, Action done) => keeper.Resolve(vips, places => onLoop(() =>
     {
         var addresses = places.Where(place => place.State == LinkState.Up).Select(place => place.Address!).ToList();
+        vipFilter.BeginAdding();
         if (!_starts.IsIdle || vipFilter.Prepare(addresses) is not null || !MayStaySet)
         {
-            done();
+            End();
             return;
         }
 
         vipFilter.Stage(addresses.ConvertAll(address => address.Address));
-        keeper.Stage(addresses, () => onLoop(done));
+        keeper.Stage(addresses, () => onLoop(End));
+
+        void End()
+        {
+            vipFilter.EndAdding();
+            done();
+        }
     }));
 
     /// <summary>Removes the addresses; <see cref="Close"/> came before.</summary>
@@ -85,6 +92,7 @@ internal sealed class AddressRunner(
 
         var going = steps.FindAll(s => s.Starting);
         var addresses = going.SelectMany(s => s.Addresses).ToList();
+        vipFilter.BeginAdding();
         if (addresses.Count > 0 && vipFilter.Prepare(addresses) is { } trouble)
         {
             going.ForEach(s => s.Failure = (s.Resources[0], trouble));
@@ -116,6 +124,7 @@ internal sealed class AddressRunner(
             going.ForEach(s => s.Failure = (s.Resources[0], refusal));
         else if (going.Count > 0)
             keeper.Serve([.. going.SelectMany(s => s.Resources.Select(resource => Service(s.Run, resource)))]);
+        vipFilter.EndAdding();
         _starts.End(steps);
         NextStarts();
     }

@@ -28,8 +28,8 @@ public interface IVipFilter
 
     Sentence? Remove();
 
-    /// <summary>Closed VIPs are about to be set on the host, which needs both layers. <see cref="Close"/> wakes them by itself.</summary>
-    void Wake();
+    /// <summary>Adding closed VIPs to the host needs both layers. <see cref="Close"/> wakes them by itself.</summary>
+    void KeepAwake(bool isAdding);
 
     /// <summary>A hint that <see cref="Open"/> may follow for these VIPs. They stay closed.</summary>
     void Stage(IReadOnlyList<IPAddress> addresses);

@@ -76,7 +76,7 @@ internal sealed class IdealSystem(IdealHost host, Func<Instant> clock) : ILease,
 
     public void Adopt(IReadOnlyList<AddressService> services) { }
 
-    public void Wake() { }
+    public void KeepAwake(bool isAdding) { }
 
     public void Stage(IReadOnlyList<IPAddress> addresses) { }
 

@@ -38,6 +38,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     private bool _collecting;
     private Instant _minuteEnds = Instant.Past;
     private int _repairs;
+    private int _additions;
 
     public bool Supported { get; } = filter.Supported;
 
@@ -107,8 +108,20 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
             _placed[address.Address] = address.Interface;
         }
 
-        filter.Wake();
         return Cover(addresses.Select(address => address.Address), moved);
+    }
+
+    /// <summary>Before <see cref="Prepare"/>. Both layers then work until each such call has had its <see cref="EndAdding"/>.</summary>
+    public void BeginAdding()
+    {
+        _additions++;
+        filter.KeepAwake(isAdding: true);
+    }
+
+    public void EndAdding()
+    {
+        _additions--;
+        filter.KeepAwake(isAdding: _additions > 0);
     }
 
     /// <inheritdoc cref="IVipFilter.Stage"/>

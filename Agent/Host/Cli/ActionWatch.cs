@@ -118,7 +118,7 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
 
     private static Sentence? FailedStop(ClusterView now, List<string> groups) => groups.SelectMany(name => now.Group(name)?.Reports ?? [])
         .Where(on => on.Report.State == GroupState.Blocked)
-        .Select(on => Relocation.FailedStop(on.Node, on.Report)).FirstOrDefault();
+        .Select(on => Relocation.FailedStop(now, on.Node, on.Report)).FirstOrDefault();
 
     private List<string> Busy(ClusterView view, bool unmanaged) => [.. (view.ReportOf(node)?.Groups ?? [])
         .Where(g => !g.State.IsIdle() && unmanaged == view.Group(g.Group) is { Declared.Unmanaged: true }).Select(g => g.Group)];

@@ -86,7 +86,7 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
         return filter.Remove();
     }
 
-    public void Wake() => filter.Wake();
+    public void KeepAwake(bool isAdding) => filter.KeepAwake(isAdding);
 
     public void Stage(IReadOnlyList<IPAddress> addresses) => filter.Stage(addresses);
 

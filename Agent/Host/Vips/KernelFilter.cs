@@ -27,7 +27,7 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
 
     public Sentence? Remove() => Try(gate.Remove);
 
-    public void Wake() => _disobeyed |= Try(gate.Wake) is not null;
+    public void KeepAwake(bool isAdding) => _disobeyed |= Try(() => gate.KeepAwake(isAdding)) is not null;
 
     public void Stage(IReadOnlyList<IPAddress> addresses) => Try(() => gate.Stage(addresses));
 

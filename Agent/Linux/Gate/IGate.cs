@@ -25,8 +25,8 @@ public interface IGate
     /// <summary>These TCP ports are reachable, on any address, only until the lease ends. Only nftables enforces that.</summary>
     void GuardPorts(IReadOnlyList<int> ports);
 
-    /// <summary>Closed VIPs are about to be set on the host, which needs both layers. <see cref="Close"/> wakes them by itself.</summary>
-    void Wake();
+    /// <summary>Adding closed VIPs to the host needs both layers. <see cref="Close"/> wakes them by itself.</summary>
+    void KeepAwake(bool isAdding);
 
     /// <summary>Does the slow part of an <see cref="Open"/> of exactly these VIPs in advance. They stay closed.</summary>
     void Stage(IReadOnlyList<IPAddress> addresses);

@@ -50,7 +50,7 @@ internal sealed class LinuxGate : IGate, IDisposable
         _clock = clock ?? (() => BootClock.Ticks);
         _attachments = new GateAttachments(_route);
         _renewer = new NftRenewer(RenewTables);
-        _dormancy = new Dormancy(hooked => Nft.SetHooks(hooked, End));
+        _dormancy = new Dormancy(hooked => _plan is not null && Nft.SetHooks(hooked, End));
         try
         {
             var wire = new NetlinkWire(NetlinkConstants.Netfilter, groups: 0);
@@ -122,13 +122,10 @@ internal sealed class LinuxGate : IGate, IDisposable
         }
     }
 
-    public void Wake()
+    public void KeepAwake(bool isAdding)
     {
         lock (_stateLock)
-        {
-            if (_plan is not null)
-                _dormancy.Wake();
-        }
+            _dormancy.KeepAwake(isAdding);
     }
 
     public void Stage(IReadOnlyList<IPAddress> addresses)
@@ -180,7 +177,7 @@ internal sealed class LinuxGate : IGate, IDisposable
             try
             {
                 if (addresses.Any(_open.Contains))
-                    Wake(); // first, because the agent may hang between the two
+                    _dormancy.Wake(); // first, because the agent may hang between the two
             }
             finally
             {
@@ -299,7 +296,7 @@ internal sealed class LinuxGate : IGate, IDisposable
     {
         try
         {
-            Wake();
+            _dormancy.Wake();
         }
         catch (KernelException)
         {

@@ -87,7 +87,7 @@ internal sealed class OutOfServicePlanner(ClusterView before, string node)
         if (view.ReportOf(node)?.Membership.Maintenance == true)
             return $"{node} is in maintenance, so {group} still runs there.";
         var blocked = view.ReportOf(node)?.Groups.FirstOrDefault(one => one.Group == group && one.State == GroupState.Blocked);
-        return blocked is null ? null : Relocation.FailedStop(node, blocked);
+        return blocked is null ? null : Relocation.FailedStop(view, node, blocked);
     }
 
     private Sentence? NeededVote(ClusterView view)

@@ -97,12 +97,14 @@ internal sealed class Relocation
     public IEnumerable<string> Stopped(ClusterStatus now) => Unserved(ClusterView.Of(now)).Select(group => group.Name);
 
     /// <summary>The error of a start that has failed since the action began.</summary>
-    public static Sentence FailedStop(string node, GroupReport blocked)
+    public static Sentence FailedStop(ClusterView view, string node, GroupReport blocked)
     {
+        ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(blocked);
-        if (string.IsNullOrEmpty(blocked.FailedResource))
+        var stuck = view.ReportOf(node)?.Resources.FirstOrDefault(one => one.Group == blocked.Group && one.State == GroupState.Blocked);
+        if (stuck is null)
             return $"{blocked.Group} failed to stop on {node}: {Sentence.Reported(blocked.Error)}";
-        return $"{blocked.Group} failed to stop on {node}, at resource {blocked.FailedResource}: {Sentence.Reported(blocked.Error)}";
+        return $"{blocked.Group} failed to stop on {node}, at resource {stuck.Resource}: {Sentence.Reported(blocked.Error)}";
     }
 
     /// <param name="node">Null: any but the one that is left.</param>

@@ -353,7 +353,8 @@ internal static class PlantedFaults
             "counter + Weight(isOpen)", "FAULT ? Weight(isOpen) : counter + Weight(isOpen)"),
         new("The table falls dormant where eBPF does not suffice", Dormancy, "if (!ebpfSuffices)", "if (!FAULT && !ebpfSuffices)"),
         new("A dormant table does not wake", Dormancy, "if (IsDormant)", "if (!FAULT && IsDormant)"),
-        new("A VIP is added while the table is dormant", "Execution/VipFilterControl.cs", "filter.Wake();", "if (!FAULT) filter.Wake();"),
+        new("A VIP is added while the table is dormant", "Execution/VipFilterControl.cs",
+            "filter.KeepAwake(isAdding: true);", "if (!FAULT) filter.KeepAwake(isAdding: true);"),
     ];
 
     private static IEnumerable<PlantedFault> LargeGroups() =>

@@ -89,9 +89,12 @@ public sealed class LinuxGateDormancyTests : IDisposable
 
         _bench.InNode($"ip addr del {Vip}/32 dev eth0; ip addr del {Vip6}/128 dev eth0");
         Settle(dormant: true);
-        _gate.Wake();
-        Repair();
+        _gate.KeepAwake(isAdding: true);
+        Settle(dormant: false); // the kernel is slow to add them
         _bench.SetVips();
+        AssertServed(false);
+        _gate.KeepAwake(isAdding: false);
+        Settle(dormant: false);
         AssertServed(false);
     }
 

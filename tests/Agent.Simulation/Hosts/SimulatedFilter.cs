@@ -54,7 +54,7 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
 
     public Sentence? Remove() => Install(new Dictionary<IPAddress, string?>(), []);
 
-    public void Wake() => Dormancy.Wake();
+    public void KeepAwake(bool isAdding) => Dormancy.KeepAwake(isAdding);
 
     public void Stage(IReadOnlyList<IPAddress> addresses)
     {
@@ -101,7 +101,7 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         var closed = addresses.Where(_kernel.Open.Remove).ToList();
         if (closed.Count == 0)
             return;
-        Wake();
+        Dormancy.Wake();
         closed.ForEach(address => _kernel.Ebpf?.Write(address, open: false));
         _transactions.Close(closed);
         if (_kernel.Flushed)

@@ -67,7 +67,9 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
         await cluster.UntilAsync(s => s.Nodes.All(n => n is { Connected: true, Report.RevisionNumber: 1 }), "all are connected");
         await _user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
 
-        await _user.FailsAsync(1, "keepalived2.conf:15 differs", "take-over", "--allow", "none");
+        var refused = await _user.RunAsync(1, ["take-over", "--allow", "none"]);
+        Assert.Contains("keepalived2.conf:15 differs", refused.Errors, StringComparison.Ordinal);
+        Assert.EndsWith(": failed\n", refused.Out, StringComparison.Ordinal);
         var said = await _user.OkAsync("take-over");
         Assert.Matches("(?s)as in .*keepalived2.conf:6.*Take-over risk: b: .*Revision 2", said);
         Assert.DoesNotContain("not tried", said, StringComparison.Ordinal);

@@ -16,7 +16,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
         await cluster.EndPortalAsync("KILL");
         await MoveToBAsync(cluster);
         cluster.Job.Stick(B);
-        Assert.Equal(1, (await UntilAsync(cluster, C, "job failed to stop on b, at resource ", "move", "job", "a")).Code);
+        Assert.Equal(1, (await UntilAsync(cluster, C, "job failed to stop on b, at resource program", "move", "job", "a")).Code);
         var blocked = await UntilAsync(cluster, C, "on b, then clear the fail count of job. Command: clusterportal-agent cleanup job", "status");
         output.WriteLine(blocked.Out);
         await UntilAsync(cluster, C, "elsewhere   job blocked on b", "status");

@@ -38,7 +38,7 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
         }
     }
 
-    public void Wake()
+    public void KeepAwake(bool isAdding)
     {
         // This filter is never dormant.
     }

@@ -4,13 +4,14 @@ namespace ClusterPortal.Agent.Linux.Gate;
 /// Decides when the <c>inet</c> table is dormant: without its hooks, which are most of the filter's cost for each packet. Its sets and
 /// its lease stay current, so it can wake at any moment. One thread at a time.
 /// </summary>
-/// <param name="setHooks">Adds or deletes the hooks. False: the tables had to be written anew instead, with their hooks.</param>
+/// <param name="setHooks">Adds or deletes the hooks. False: there are no tables, or they were written anew with their hooks.</param>
 internal sealed class Dormancy(Func<bool, bool> setHooks)
 {
-    /// <summary>Between two reviews. It takes two to fall dormant, so that the second sees the VIPs that were about to be added.</summary>
+    /// <summary>Between two reviews. It takes two to fall dormant, so that the second sees what was added during the first.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private long? _needlessSince;
+    private bool _isAdding;
 
     public bool IsDormant { get; private set; }
 
@@ -23,9 +24,18 @@ internal sealed class Dormancy(Func<bool, bool> setHooks)
             return;
         }
 
+        if (_isAdding)
+            return;
         _needlessSince ??= nowTicks;
         if (!IsDormant && nowTicks - _needlessSince >= Interval.Ticks)
             IsDormant = setHooks(false);
+    }
+
+    /// <summary>The kernel may take seconds to add a VIP, and until then no review can see that VIP.</summary>
+    public void KeepAwake(bool isAdding)
+    {
+        _isAdding = isAdding;
+        Wake();
     }
 
     public void Wake()
