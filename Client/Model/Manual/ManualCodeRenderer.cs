@@ -17,7 +17,7 @@ internal sealed partial class ManualCodeRenderer(string copyLabel) : HtmlObjectR
         var lines = text.Split('\n');
         // Keyboard users must be able to scroll what is wider than the page.
         renderer.Write("<pre tabindex=\"0\">");
-        if (lines.Any(line => Prompt().IsMatch(line)))
+        if (lines.Any(line => Prompt().IsMatch(line) || Action().IsMatch(line)))
             WriteSession(renderer, lines);
         else if (obj is FencedCodeBlock { Info: "text" })
             renderer.Write("<code>").WriteEscape(text).Write("</code>");
@@ -29,6 +29,10 @@ internal sealed partial class ManualCodeRenderer(string copyLabel) : HtmlObjectR
     /// <summary>The hosts before a guide's command, as in <c>lb1,lb2#</c>.</summary>
     [GeneratedRegex("^[a-z][a-z0-9,-]*#(?= )", RegexOptions.None, 10_000)]
     private static partial Regex Prompt();
+
+    /// <summary>What the reader does to a machine, as in <c>(reboot lb1)</c>.</summary>
+    [GeneratedRegex(@"^\((?:power off|power on|reboot|unplug|plug in) ", RegexOptions.None, 10_000)]
+    private static partial Regex Action();
 
     [GeneratedRegex(@"(?:\\|\||&&)$", RegexOptions.None, 10_000)]
     private static partial Regex Continuation();
@@ -56,7 +60,8 @@ internal sealed partial class ManualCodeRenderer(string copyLabel) : HtmlObjectR
             var prompt = Prompt().Match(lines[next]);
             if (!prompt.Success)
             {
-                renderer.Write("<samp>").WriteEscape(lines[next]).Write("\n</samp>");
+                var tag = Action().IsMatch(lines[next]) ? "em" : "samp";
+                renderer.Write($"<{tag}>").WriteEscape(lines[next]).Write($"\n</{tag}>");
                 next++;
                 continue;
             }
