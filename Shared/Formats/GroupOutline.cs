@@ -7,8 +7,8 @@ internal static class GroupOutline
 {
     private const int MostNames = 6;
 
-    public static IEnumerable<string> Lines(ClusterTopology topology) =>
-        topology.Groups.Select(group => $"Group {group.Name}: {Contents(group)}; {Placement(topology, group)}; {Checks(topology, group)}.");
+    public static IEnumerable<string> Lines(ClusterTopology topology) => topology.Groups
+        .Select(group => $"Group {group.Name}: {Contents(group)}; {Placement(topology, group)}; {Checks(topology, group)}.");
 
     private static string Contents(Group group)
     {

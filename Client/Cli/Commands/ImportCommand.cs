@@ -21,7 +21,7 @@ internal static class ImportCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var name = new Option<string>("--name") { Description = "The new cluster's name. Default: as with --cluster." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Print the report, and create nothing. With -o json, list every line." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only print the report. With -o json, it lists every line." };
         var timing = new Option<string>("--timing")
         {
             Description = "Keep the heartbeat timing of the files, or use ClusterPortal's faster default.",
