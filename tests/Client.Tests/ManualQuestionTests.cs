@@ -48,6 +48,10 @@ public sealed class ManualQuestionTests
     [InlineData("security#change-the-join", "change the join secret", "a colleague leaves")]
     [InlineData("guides/backup#restore-an-export", "restore an export", "restore the config without a portal")]
     [InlineData("guides/backup#replace", "replace a dead node")]
+    [InlineData("everyday#send-a-host", "check Host header", "SNI")]
+    [InlineData("everyday#who-changed", "who changed config")]
+    [InlineData("everyday#give-read-only", "read-only user", "delete a user")]
+    [InlineData("troubleshooting#where-are", "syslog")]
     [InlineData("troubleshooting#change-the-log", "log level")]
     public void The_search_puts_the_answer_first(string answer, params string[] questions) => Assert.All(questions, question =>
         Assert.StartsWith("manual/" + answer, ManualSearch.Find(question, "en")[0].Link, StringComparison.Ordinal));
