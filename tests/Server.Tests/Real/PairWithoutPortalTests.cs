@@ -128,7 +128,7 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
     {
         var secret = _hosts.PathOf("secret");
         _hosts.Wrapper = _ => [];
-        Assert.Matches("(?s)on eth0.*UDP port 694.*split-brain", Agent(1, Init));
+        Assert.Matches("(?s)on eth0.*split-brain.*UDP port 694", Agent(1, Init));
         File.Copy($"{_hosts.StateOf(1)}/standalone/join-secret", secret);
         _hosts.Start(1);
         _hosts.WaitForStatus(1, "b DOWN");
