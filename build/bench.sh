@@ -67,7 +67,7 @@ bench_in_lab() { # uml or qemu, seconds, command...
   local options=(-t "$2")
   [ "$1" = uml ] || options+=(-q)
   [ -z "${PORTAL_FIGURES:-}" ] || options+=(-o "$PORTAL_FIGURES")
-  (OPTIND=1 lab "${options[@]}" -- env "CLUSTERPORTAL_AGENT=$agent_program" PORTAL_FIGURES=/out "${@:3}")
+  (OPTIND=1 lab "${options[@]}" -- env "CLUSTERPORTAL_AGENT=$agent_program" ${PORTAL_FIGURES:+PORTAL_FIGURES=/out} "${@:3}")
 }
 
 bench_lab_test() { # seconds, class, runs
