@@ -96,7 +96,6 @@ internal sealed class Relocation
 
     public IEnumerable<string> Stopped(ClusterStatus now) => Unserved(ClusterView.Of(now)).Select(group => group.Name);
 
-    /// <summary>The error of a start that has failed since the action began.</summary>
     public static Sentence FailedStop(ClusterView view, string node, GroupReport blocked)
     {
         ArgumentNullException.ThrowIfNull(view);
@@ -107,6 +106,7 @@ internal sealed class Relocation
         return $"{blocked.Group} failed to stop on {node}, at resource {stuck.Resource}: {Sentence.Reported(blocked.Error)}";
     }
 
+    /// <summary>The error of a start that has failed since the action began.</summary>
     /// <param name="node">Null: any but the one that is left.</param>
     private Sentence? FailedStart(ClusterView view, GroupView group, string? node)
     {
