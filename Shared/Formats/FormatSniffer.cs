@@ -44,12 +44,20 @@ internal static class FormatSniffer
         if (shebang.StartsWith("#!", StringComparison.Ordinal) && shebang.Contains("bin/", StringComparison.Ordinal))
             return shebang.Contains("sh", StringComparison.Ordinal) ? Script(statements) : FormatKind.Script;
         var votes = statements.Select(Vote).Where(k => k is not FormatKind.Unknown).CountBy(k => k).ToDictionary();
+        // In Pacemaker's status, "Node List:" and "(ocf::heartbeat:IPaddr2)" only look like lines of heartbeat's files.
+        if (statements.Exists(IsStatusHeading))
+        {
+            votes.Remove(FormatKind.HaCf);
+            votes.Remove(FormatKind.Haresources);
+        }
         return Decide(file, statements, named, votes);
     }
 
     /// <summary>Whether a script or a document has lines that only a configuration would have.</summary>
     public static bool QuotesConfiguration(SourceFile file) => file.Statements.Any(s =>
         HasAny(s, "vrrp_instance ", "virtual_server ", "virtual=", "primitive ", "ring0_addr", "totem {", "IPaddr::", "auto_failback "));
+
+    private static bool IsStatusHeading(string line) => line is "Cluster Summary:" or "Node List:" or "Full list of resources:";
 
     private static FormatKind Decide(SourceFile file, List<string> statements, FormatKind named, Dictionary<FormatKind, int> votes)
     {

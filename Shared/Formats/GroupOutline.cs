@@ -37,12 +37,24 @@ internal static class GroupOutline
         var partners = Partners(topology, group).Where(other => !other.OnEveryMember).Select(other => other.Name).ToList();
         if (partners.Count > 0)
             return $"runs with {List(partners)} on one of {List(nodes)}";
+        if (Rivals(group) is [_, ..] rivals)
+            return $"runs apart from {List(rivals)} on one of {List(nodes)}";
         if (Score(nodes[0]) == Score(nodes[1]))
             return $"runs on one of {List(nodes)}";
         return $"owner {nodes[0]}, standby {List(nodes.Skip(1))}";
 
-        long Score(string node) => group.ScoreOf(node, weight: 0);
+        long Score(string node) => group.ScoreOf(node, HealthyWeight(group, node));
     }
+
+    /// <summary>What the node's conditions add to its score while all is well. A file then holds 0, and adds nothing.</summary>
+    private static long HealthyWeight(Group group, string node) => (group.Conditions ?? [])
+        .Where(condition => condition is not FileCondition)
+        .Where(condition => condition.Nodes.Count == 0 || condition.Nodes.Contains(node, StringComparer.Ordinal))
+        .Sum(condition => Math.Max(0L, condition.Reverse ? -condition.Weight : condition.Weight));
+
+    /// <summary>The groups whose nodes this one must avoid.</summary>
+    private static List<string> Rivals(Group group) =>
+        [.. group.Constraints.Where(tie => tie.Kind == ConstraintKind.Apart).Select(tie => tie.Group)];
 
     /// <summary>The groups that this one must run with.</summary>
     private static IEnumerable<Group> Partners(ClusterTopology topology, Group group) => group.Constraints
@@ -61,19 +73,30 @@ internal static class GroupOutline
 
     private static string Checks(ClusterTopology topology, Group group)
     {
-        var checks = (group.Conditions ?? []).Select(condition => condition.Name).ToList();
+        var checks = (group.Conditions ?? []).Select(condition => Condition(topology, group, condition)).ToList();
         checks.AddRange(group.Resources.Where(IsMonitoredService).Select(resource => $"monitor of {resource.Name}"));
         checks.AddRange(Partners(topology, group).Where(other => other.OnEveryMember).Select(clone => $"clone {clone.Name}"));
         var services = topology.VirtualServices.Where(service => service.Group == group.Name);
-        checks.AddRange(services.Where(HasCheck).Select(service => $"real servers of {service.Name}"));
+        checks.AddRange(services.Where(service => CheckedServers(service) > 0).Select(ServerChecks));
         return checks.Count == 0 ? "no check of a service" : $"checks: {List(checks)}";
     }
 
     private static bool IsMonitoredService(Resource resource) =>
         resource is not (IpResource or DirectorResource or RouteResource or RuleResource) && resource.MonitorIntervalMs != 0;
 
-    private static bool HasCheck(VirtualService service) =>
-        service.RealServers.Any(server => (server.Check ?? service.Check).Type is not (CheckType.On or CheckType.Off));
+    private static string Condition(ClusterTopology topology, Group group, NodeCondition condition)
+    {
+        var candidates = topology.Nodes.Select(node => node.Name).Where(node => MayRun(topology, group, node));
+        var isEverywhere = condition.Nodes.Count == 0 || !candidates.Except(condition.Nodes, StringComparer.Ordinal).Any();
+        return isEverywhere ? condition.Name : $"{condition.Name} (only on {List(condition.Nodes)})";
+    }
+
+    private static string ServerChecks(VirtualService service) => CheckedServers(service) == service.RealServers.Count
+        ? $"real servers of {service.Name}"
+        : $"some real servers of {service.Name}";
+
+    private static int CheckedServers(VirtualService service) =>
+        service.RealServers.Count(server => (server.Check ?? service.Check).Type is not (CheckType.On or CheckType.Off));
 
     private static string List(IEnumerable<string> names)
     {

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Formats.Pacemaker.Pcs;
@@ -6,7 +5,7 @@ using ClusterPortal.Shared.Formats.Pacemaker.Pcs;
 namespace ClusterPortal.Shared.Formats;
 
 /// <summary>The files of one import by format. Those that are not read get one line that says why.</summary>
-internal sealed partial class ImportFiles
+internal sealed class ImportFiles
 {
     /// <summary>XML may be one long line; in other formats such a line is damage, and costly to read.</summary>
     public const int LongestLine = 65_536;
@@ -58,7 +57,7 @@ internal sealed partial class ImportFiles
             _all.AddRange(unpacked);
             KeepalivedFolders.MarkIncluded(_all);
         }
-        RefuseCrmSessions();
+        IncompletePastes.Refuse(_all);
         Templates.Refuse(_all);
         KeepalivedFolders.MarkFragments(_all);
         RefuseUnusable();
@@ -86,8 +85,7 @@ internal sealed partial class ImportFiles
             else if (file.Kind is FormatKind.Unknown && partlyRead.Contains(file.Name))
                 file.Refuse(ImportOutcome.Warning, $"This passage is skipped as prose or output. The configuration around it is read.");
             else if (file.Kind is FormatKind.Script or FormatKind.Unknown)
-                file.Refuse(!anyRead ? ImportOutcome.Error : file.Statements.Any() ? ImportOutcome.Warning : ImportOutcome.Ignored,
-                    $"Not read: this is not a configuration of keepalived, heartbeat, ldirectord, ipvsadm, Corosync or Pacemaker.");
+                RefuseUnknown(file, anyRead);
         }
         if (!anyRead && !_all.Exists(f => f.Lines[0].HasError))
             _all.FirstOrDefault()?.Lines[0].Error(1, $"None of the files is a configuration that can be imported.");
@@ -116,23 +114,18 @@ internal sealed partial class ImportFiles
     private ImportOutcome Severity(SourceFile file) =>
         file.Kind is FormatKind.Unknown or FormatKind.Script && _all.Count > 1 ? ImportOutcome.Warning : ImportOutcome.Error;
 
-    /// <summary>Another reader would skip the session's commands, and the cluster would lack their resources or constraints.</summary>
-    private void RefuseCrmSessions()
+    private static void RefuseUnknown(SourceFile file, bool anyRead)
     {
-        foreach (var file in _all.Where(f => f is { IsRefused: false, Kind: not FormatKind.Crm }))
+        Sentence unknown = $"Not read: this is not a configuration of keepalived, heartbeat, ldirectord, ipvsadm, Corosync or Pacemaker.";
+        if (anyRead)
         {
-            if (file.Lines.FirstOrDefault(line => CrmCommand().IsMatch(line.Clean)) is not { } command)
-                continue;
-            file.Refuse(ImportOutcome.Error,
-                $"This crm session cannot be read whole. Import the output of \"cibadmin -Q\" or \"crm configure show\" instead.",
-                command.Number);
+            file.Refuse(file.Statements.Any() ? ImportOutcome.Warning : ImportOutcome.Ignored, unknown);
+            return;
         }
-    }
 
-    /// <summary>A prompt of the crm shell with a command that may change the configuration.</summary>
-    [GeneratedRegex(@"^\s*crm\([^)]{0,80}\)[\w ]{0,40}#\s*(?!(show|status|verify|commit|exit|quit|bye|cd|up|end)\b)\w",
-        RegexOptions.ExplicitCapture, 10_000)]
-    private static partial Regex CrmCommand();
+        Sentence remedy = $"Import unchanged copies of /etc/keepalived or /etc/ha.d, or the output of \"ipvsadm -Sn\" or \"cibadmin -Q\".";
+        file.Refuse(ImportOutcome.Error, Sentence.Join([unknown, remedy]));
+    }
 
     private void RefuseUnusable()
     {

@@ -23,17 +23,25 @@ public static class ImportText
 
     internal static IEnumerable<string> Groups(ImportReport report) => report.Topology is { } topology ? GroupOutline.Lines(topology) : [];
 
-    internal static IEnumerable<string> Findings(ImportReport report)
+    internal static IEnumerable<string> Findings(ImportReport report) =>
+        [.. Differences(report), .. Section("Other warnings:", OtherWarnings(report)), .. Questions(report)];
+
+    private static IEnumerable<string> Differences(ImportReport report)
     {
+        // A failed import has not read everything, so it must not reassure.
+        if (report.Differences.Count == 0 && report.Topology is not null)
+            return ["What will behave differently: nothing that the import knows of."];
         var differences = report.Differences.Select(difference => WithPlaces(difference.Message, difference.Places));
+        return Section("What will behave differently:", differences);
+    }
+
+    private static IEnumerable<string> Questions(ImportReport report)
+    {
         var open = report.Questions.Where(question => !question.Answered && !IsNamedByFolder(question, report));
-        return
-        [
-            .. Section("What will behave differently:", differences)
-                .DefaultIfEmpty("What will behave differently: nothing that the import knows of."),
-            .. Section("Other warnings:", OtherWarnings(report)),
-            .. Section("What the files do not say:", open.Select(WithFlag)),
-        ];
+        var hasReadNothing = report.Lines.All(line => line is { Outcome: ImportOutcome.Error, Text: "" });
+        if (hasReadNothing)
+            open = open.Where(question => !question.Key.StartsWith("name.", StringComparison.Ordinal));
+        return Section("What the files do not say:", open.Select(WithFlag));
     }
 
     /// <summary>Reads <c>KEY=VALUE</c> texts; blank ones and comments are skipped, for the lines of a file.</summary>

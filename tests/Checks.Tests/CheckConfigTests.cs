@@ -64,6 +64,18 @@ public sealed class CheckConfigTests
         Assert.Contains("--answer name.director", Check(folder).Said, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_warning_about_a_skipped_line_is_printed_once()
+    {
+        var path = Path.GetTempFileName();
+        File.WriteAllText(path, "vrrp_instance V {\ninterface eth0\nvirtual_router_id 5\nnat_mask 1\nvirtual_ipaddress {\n10.0.0.1\n}\n}");
+        var lines = Check([path]).Said.Split('\n');
+        File.Delete(path);
+
+        var warning = Assert.Single(lines, line => line.Contains("nat_mask", StringComparison.Ordinal));
+        Assert.StartsWith($"{path}:4:1: warning:", warning, StringComparison.Ordinal);
+    }
+
     private static (int Code, string Said) Check(string[] paths)
     {
         using var output = new StringWriter(CultureInfo.InvariantCulture) { NewLine = "\n" };

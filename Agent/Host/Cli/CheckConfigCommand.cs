@@ -38,7 +38,9 @@ internal static class CheckConfigCommand
         // That two nodes may both run is for whoever imports them to accept; a note says it here.
         var request = new ImportRequest { Name = "check", Files = Files(paths), AcceptSplitRisk = true, Answers = Answers(answers ?? []) };
         var report = Importer.Read(request);
-        foreach (var line in ImportText.Summary(report))
+        // The summary leaves out the other warnings, because each follows with its file, line and column.
+        var summarised = report with { Lines = [.. report.Lines.Where(line => line.Outcome is not ImportOutcome.Warning)] };
+        foreach (var line in ImportText.Summary(summarised))
             output.WriteLine(line);
         foreach (var line in report.Lines.Where(l => l.Outcome is ImportOutcome.Error or ImportOutcome.Warning or ImportOutcome.Ignored))
             output.WriteLine($"{line.File}:{line.Line}:{line.Column}: {line.Outcome.ToString().ToLowerInvariant()}: {line.Message}");

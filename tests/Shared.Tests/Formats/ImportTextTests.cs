@@ -39,6 +39,7 @@ public class ImportTextTests
     [InlineData("location l vip -inf: n1", "owner n2, no standby")]
     [InlineData("rsc_defaults is-managed=false", "not managed")]
     [InlineData("colocation c inf: vip web", "runs with web on one of n1, n2")]
+    [InlineData("location l vip 50: n2\ncolocation c -inf: vip web", "runs apart from web on one of n2, n1")]
     public void An_owner_is_named_only_if_the_files_choose_one(string rule, string placement) =>
         Assert.Contains($"Group vip: 192.0.2.100/24; {placement}; no check of a service.",
             ImportText.Summary(Read(("crm.txt", Listing + rule))));
@@ -78,6 +79,47 @@ public class ImportTextTests
 
         var line = Assert.Single(report.Lines, line => line.Message.Contains(";;", StringComparison.Ordinal));
         Assert.Equal((5, outcome), (line.Line, line.Outcome));
+    }
+
+    [Fact]
+    public void A_weighted_check_on_one_node_is_shown_as_such_and_can_make_it_the_owner()
+    {
+        var tracking = "vrrp_script web {\nscript /bin/true\nweight 20\n}\n" + Vrrp(100, "track_script {\nweb\n}");
+        var report = Read(("lb1/keepalived.conf", tracking), ("lb2/keepalived.conf", Vrrp(110)));
+
+        Assert.Equal("Group WEB: 192.0.2.100/24; owner lb1, standby lb2; checks: web (only on lb1).", ImportText.Summary(report).First());
+    }
+
+    [Theory]
+    [InlineData("Dear colleague, here is our cluster.")]
+    [InlineData("root@a:~# crm status\nCluster Summary:\n  * Stack: corosync\nNode List:\n  * Online: [ a b ]")]
+    [InlineData("[root@a ~]# pcs status\nCluster name: x\nNode List:\n  * vip (ocf::heartbeat:IPaddr2): Started a")]
+    public void Other_text_gets_only_an_error_that_says_what_to_bring(string text)
+    {
+        var report = Read(("pasted", text));
+
+        Assert.Empty(ImportText.Summary(report));
+        Assert.Contains("cibadmin -Q", Assert.Single(report.Lines).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--More--(31%)", "the rest is missing")]
+    [InlineData("keepalived.conf lines 1-9/40 22%", "the rest is missing")]
+    [InlineData("me@lb2:~$ cat keepalived.conf\ncat: keepalived.conf: Permission denied", "as root")]
+    public void A_paste_that_lacks_a_part_is_an_error(string end, string remedy)
+    {
+        var report = Read(("pasted", Vrrp(100) + end));
+
+        var error = Assert.Single(report.Lines, line => line.Outcome is ImportOutcome.Error);
+        Assert.Contains(remedy, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_denied_command_that_was_repeated_with_sudo_is_no_error()
+    {
+        var session = "me@lb1:~$ cat keepalived.conf\ncat: keepalived.conf: Permission denied\nme@lb1:~$ sudo cat keepalived.conf\n";
+
+        Assert.Single(Read(("pasted", session + Vrrp(100))).Created().Groups);
     }
 
     private static ImportReport Pair(string command, string more = "")
