@@ -120,6 +120,9 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     private async Task TellAgentAsync(ControlRequest request, ActionWatch watch)
     {
         var response = ControlCommands.Show(ControlClient.Ask(_state, request));
+        // The note comes before the wait, because the pin also remains if the move fails.
+        if (request is { Verb: OperationKind.Move, Target: not null })
+            Terminal.Note($"The move pins {request.Group} to {request.Target}. The command \"release {request.Group}\" removes the pin.");
         if (Waits && request.Verb == OperationKind.Standby)
             await watch.StandbyAsync();
         // A move to a node that is ruled out has always been a valid way to pin a group for later.

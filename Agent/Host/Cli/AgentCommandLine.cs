@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Views;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -19,6 +20,8 @@ public static class AgentCommandLine
             return ExitCodes.Usage;
         }
 
+        if (parsed.Errors.Count > 0 && PluginResult.IsWanted(arguments))
+            return PluginResult.Unknown(parsed.Errors[0].Message.ReplaceLineEndings(" ")).Print();
         if (parsed.Errors.Count > 0)
         {
             foreach (var error in parsed.Errors)

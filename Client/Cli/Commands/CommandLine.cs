@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Formats.Common;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -27,6 +28,8 @@ internal static class CommandLine
             return await interruption.RunAsync(cancel => parsed.InvokeAsync(configuration, cancel));
         }
 
+        if (PluginResult.IsWanted(arguments))
+            return PluginResult.Unknown(errors[0]).Print();
         if (parsed.UnmatchedTokens is [var typed, ..]
             && Spelling.Meant(parsed.CommandResult.Command.Subcommands.Select(command => command.Name), typed) is { } meant)
             errors = [$"Unrecognized command '{typed}'.{meant}"];

@@ -21,6 +21,9 @@ internal sealed record PluginResult(PluginState State, string Text)
 
     public static PluginResult Unknown(string reason) => new(PluginState.Unknown, reason);
 
+    /// <summary>A monitoring system would read the usual exit code of a usage error, 2, as an outage.</summary>
+    public static bool IsWanted(IEnumerable<string> arguments) => arguments.Contains("--nagios", StringComparer.Ordinal);
+
     public static PluginResult Of(Verdict verdict) => new(StateOf(verdict), $"{Wording.Title(verdict)}. {Wording.Sentence(verdict)}");
 
     /// <summary>The result of the cluster that is worst off, with its name.</summary>

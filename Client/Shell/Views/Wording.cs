@@ -75,9 +75,9 @@ internal static class Wording
         const int mostNamed = 4;
         var data = new Dictionary<string, string>(verdict.Data, StringComparer.Ordinal);
         var vips = data.GetValueOrDefault("address", "").Split(", ").Length;
-        if (verdict.Word == VerdictWord.Healthy && vips > mostNamed)
+        if (verdict.Word == VerdictWord.Healthy && vips > 1)
         {
-            data["variant"] = "several";
+            data["variant"] = vips > mostNamed ? "several" : "listed";
             data["n"] = vips.ToString(CultureInfo.InvariantCulture);
         }
 

@@ -20,7 +20,9 @@ public sealed class MoveCommandTests
         cluster.Start([new() { Name = "web", Resources = [vip] }]);
         cluster.WaitForOwner(1);
 
-        Assert.Contains("web runs on b.", cluster.Command(3, "move web b"));
+        var moved = cluster.Command(3, "move web b");
+        Assert.Contains("web runs on b.", moved);
+        Assert.Contains("\"release web\" removes the pin", moved);
         Assert.Equal("2\n", File.ReadAllText(target));
         Assert.Contains("web runs on a.", cluster.Command(2, "standby"));
         Assert.Equal("1\n", File.ReadAllText(target));

@@ -50,6 +50,7 @@ public sealed class RoutineChangeTests : IDisposable
         Pair.Command(2, "status --check");
         Assert.StartsWith("CLUSTER OK: Healthy", Pair.Command(2, "status --nagios"));
         Assert.StartsWith("CLUSTER UNKNOWN: --nagios has", Pair.Command(2, "status --nagios --json", exitCode: 3));
+        Assert.StartsWith("CLUSTER UNKNOWN: Unrecognized", Pair.Command(2, "status --nagios --bogus", exitCode: 3));
         Assert.Contains("standby a: done", Pair.Command(2, "standby a --allow interruption"));
         Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "standby --allow interruption", exitCode: 1));
         Assert.Equal(2, Pair.Session(requests: 1));

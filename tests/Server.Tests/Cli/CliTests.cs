@@ -159,6 +159,8 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
         Assert.StartsWith($"CLUSTER UNKNOWN: {_name}: ", (await _user.RunAsync(3, ["status", "--nagios"])).Out, StringComparison.Ordinal);
         await _user.OkAsync("delete", "cluster", _name);
         Assert.Null(portal.Live.Find(_name));
+        var mistyped = await _user.RunAsync(3, ["status", "--nagios", "--bogus"]);
+        Assert.StartsWith("CLUSTER UNKNOWN: Unrecognized", mistyped.Out, StringComparison.Ordinal);
         var missing = await _user.RunAsync(3, ["status", "--nagios"]);
         Assert.StartsWith("CLUSTER UNKNOWN: There is no cluster", missing.Out, StringComparison.Ordinal);
     }
