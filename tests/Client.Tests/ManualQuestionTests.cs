@@ -76,6 +76,12 @@ public sealed class ManualQuestionTests
     [InlineData("load-balancing#tls", "TLS termination")]
     [InlineData("guides/floating-ip#put", "VIP on a VLAN")]
     [InlineData("guides/floating-ip#track", "track an interface")]
+    [InlineData("everyday#reload", "reload a service")]
+    [InlineData("quorum#planned-network", "switch reboot")]
+    [InlineData("quorum#clocks", "NTP")]
+    [InlineData("everyday#run-a-cron", "cron job")]
+    [InlineData("everyday#keep-two", "keep two groups apart")]
+    [InlineData("everyday#raise", "start timeout")]
     public void The_search_puts_the_answer_first(string answer, params string[] questions) => Assert.All(questions, question =>
         Assert.StartsWith("manual/" + answer, ManualSearch.Find(question, "en")[0].Link, StringComparison.Ordinal));
 
