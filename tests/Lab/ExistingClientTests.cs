@@ -149,7 +149,11 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
             "director and real servers are set up");
     }
 
-    private void Follow(VirtualService service) => _cluster["d1"].Director.Follow(Cluster.Topology(service));
+    private void Follow(VirtualService service)
+    {
+        foreach (var node in Reals.Append("d1"))
+            _cluster[node].Director.Follow(Cluster.Topology(service));
+    }
 
     private IpvsServiceEntry Table() => _cluster.Network["d1"].Services().Single();
 }

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health.Checks;
@@ -6,7 +5,6 @@ using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Events;
-using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -38,7 +36,7 @@ public sealed partial class Director : IAsyncDisposable
     private readonly Worker _worker = new("director");
     private readonly TableKeeper _keeper;
     private readonly MaglevTables _maglev;
-    private readonly ForwardingKeeper _forwarding;
+    private readonly HostForwarding _forwarding;
     private readonly DirectorMemory _memory;
     private readonly SyncDaemons _daemons;
     private readonly Transitions _transitions;
@@ -56,9 +54,6 @@ public sealed partial class Director : IAsyncDisposable
     private HashSet<string> _changes = new(StringComparer.Ordinal);
     private ClusterTopology? _topology;
     private DeclaredServices _declared = DeclaredServices.None;
-    private ForwardingPlan _plan = ForwardingPlan.Nothing;
-    private IReadOnlyList<Sentence> _trouble = [];
-    private volatile FrozenSet<IPAddress> _own = [];
     private Instant _nextLook = Instant.Past;
     private TableReport _report = new();
     private volatile bool _hasTable;
@@ -79,7 +74,7 @@ public sealed partial class Director : IAsyncDisposable
         _memory = memory;
         _maglev = new MaglevTables(_ipvs, kernel.Settings, memory);
         _keeper = new TableKeeper(_ipvs, table, () => LeaseClock.Now) { Wrote = _maglev.Wrote };
-        _forwarding = new ForwardingKeeper(kernel, memory, _ipvs);
+        _forwarding = new HostForwarding(node, kernel, new ForwardingKeeper(kernel, memory, _ipvs));
         _daemons = new SyncDaemons(_ipvs, memory.Notes.SyncDaemons);
         _transitions = new Transitions(memory.Notes);
         _tell = new DirectorEvents(events);
@@ -89,7 +84,7 @@ public sealed partial class Director : IAsyncDisposable
         _selfTests = new AdmissionHost(kernel, _ipvs, _health, _running, finish => Later(() => Admit(finish)))
         {
             Forwards = Kind == TableKind.Kernel || _ipvs is IForwardingTable,
-            OwnAddresses = () => _own,
+            OwnAddresses = () => OwnAddresses,
         };
         _admission = new ServerAdmission(_selfTests);
         _shaper = new ServiceShaper(_health, _transitions, _removed, _admission);
@@ -99,7 +94,7 @@ public sealed partial class Director : IAsyncDisposable
     }
 
     /// <value>Readable from any thread.</value>
-    internal IReadOnlySet<IPAddress> OwnAddresses => _own;
+    internal IReadOnlySet<IPAddress> OwnAddresses => _forwarding.OwnAddresses;
 
     public TableKind Kind { get; }
 
@@ -120,7 +115,7 @@ public sealed partial class Director : IAsyncDisposable
     public IReadOnlyList<CheckReport> Checks => [.. _health.Reports().Where(c => !_removed.Contains(c.Service, c.RealServer))];
 
     public IEnumerable<string> Warnings =>
-        [.. IpvsWarnings, .. Volatile.Read(ref _trouble).Concat(_maglev.Trouble).Select(t => NodeWarning.Of(NodeWarning.Forwarding, t)),
+        [.. IpvsWarnings, .. _forwarding.Trouble.Concat(_maglev.Trouble).Select(t => NodeWarning.Of(NodeWarning.Forwarding, t)),
             .. _daemons.Trouble.Concat(_transfers.Trouble).Select(t => NodeWarning.Of(NodeWarning.Sync, t))];
 
     /// <summary>Why a simulated table balances nothing, or not every service; null: it does, or it is the kernel's.</summary>
@@ -147,8 +142,7 @@ public sealed partial class Director : IAsyncDisposable
         _admission.Follow(Services);
         FollowChecks();
         _readiness.Follow(Services, hasSync: Kind == TableKind.Kernel);
-        _own = [];
-        SeeAddresses();
+        _forwarding.Follow(topology, _declared, LeaseClock.Now);
         SeeTemplateExpiry();
         Refresh();
         MatchRemovedServers();
@@ -246,19 +240,6 @@ public sealed partial class Director : IAsyncDisposable
 
     private static TimeSpan Deadtime(ClusterTopology topology) => TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs);
 
-    /// <summary>What a node is in the way of packets depends on its addresses.</summary>
-    private void SeeAddresses()
-    {
-        var own = _kernel.Addresses.List().Select(a => a.Address).ToFrozenSet();
-        if (own.SetEquals(_own))
-            return;
-        _own = own;
-        var interfaces = new Dictionary<IPAddress, string?>();
-        _plan = ForwardingPlan.For(_declared, Active, own, address =>
-            interfaces.TryGetValue(address, out var known) ? known : interfaces[address] = _kernel.Addresses.InterfaceFor(address))
-            .WithQuietParents(VirtualMacs.Of(_topology!, _node));
-    }
-
     private void SeeTemplateExpiry() =>
         _shaper.TemplatesExpire = _kernel.Settings.Read(ForwardingPlan.ExpireTemplates) is not (null or "0");
 
@@ -266,9 +247,7 @@ public sealed partial class Director : IAsyncDisposable
     {
         try
         {
-            var findings = _forwarding.Keep(_plan);
-            _tell.Repaired(findings.Drift);
-            Volatile.Write(ref _trouble, findings.Trouble);
+            _tell.Repaired(_forwarding.Keep());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -279,7 +258,8 @@ public sealed partial class Director : IAsyncDisposable
     private void Turn()
     {
         _worker.PostAt(LeaseClock.Now + TransitionInterval, () => Later(Turn));
-        if (_shaper.UnderWay)
+        var hasDrainEnded = _forwarding.EndDrains(LeaseClock.Now);
+        if (hasDrainEnded || _shaper.UnderWay)
             Refresh();
         if (_topology is not null && LeaseClock.Now >= _nextLook)
             Look();
@@ -362,7 +342,10 @@ public sealed partial class Director : IAsyncDisposable
     private IpvsServiceEntry Wanted(DeclaredService declared, IpvsServiceEntry? before, List<Drained> drained)
     {
         var standby = !_running.Contains(declared.Group.Name);
-        var entry = _shaper.Shape(declared, before, standby && declared.IsServedBy(_own) ? _own : null, LeaseClock.Now, drained);
+        if (standby)
+            declared = _forwarding.ForStandby(declared);
+        var standbyAddresses = standby && declared.IsServedBy(OwnAddresses) ? OwnAddresses : null;
+        var entry = _shaper.Shape(declared, before, standbyAddresses, LeaseClock.Now, drained);
         // The connections of a server expired here when it left the table, but the owner may never have seen it fail.
         if (standby && before is not null && entry.Destinations.Count > before.Destinations.Count)
             _outdated.Add(declared.Group.Name);
@@ -391,7 +374,6 @@ public sealed partial class Director : IAsyncDisposable
     private void Look()
     {
         var began = LeaseClock.Now;
-        SeeAddresses();
         KeepForwarding();
         if (!FindTable())
         {

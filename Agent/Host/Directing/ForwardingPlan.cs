@@ -44,7 +44,8 @@ public sealed record ForwardingPlan
     /// <param name="directs">This node is a director.</param>
     /// <param name="own">Addresses of this node.</param>
     /// <param name="interfaceFor">The interface whose network holds an address.</param>
-    public static ForwardingPlan For(DeclaredServices services, bool directs, IReadOnlySet<IPAddress> own, Func<IPAddress, string?> interfaceFor)
+    public static ForwardingPlan For(
+        IReadOnlyCollection<DeclaredService> services, bool directs, IReadOnlySet<IPAddress> own, Func<IPAddress, string?> interfaceFor)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(own);
@@ -53,9 +54,9 @@ public sealed record ForwardingPlan
         var silent = new HashSet<InterfaceAddress>();
         var tunnels = new HashSet<TunnelEnd>();
         var gateways = new Dictionary<AddressFamily, IPAddress>();
-        var routed = services.All.Where(_ => directs).Select(declared => declared.Group).DistinctBy(g => g.Name, StringComparer.Ordinal)
+        var routed = services.Where(_ => directs).Select(declared => declared.Group).DistinctBy(g => g.Name, StringComparer.Ordinal)
             .SelectMany(BgpRouting.VipsOf).Select(vip => IPAddress.Parse(vip.Address)).ToHashSet();
-        foreach (var declared in services.All)
+        foreach (var declared in services)
         {
             if (directs)
                 Direct(declared, settings, interfaceFor);
@@ -88,13 +89,13 @@ public sealed record ForwardingPlan
         return new ForwardingPlan
         {
             Settings = settings,
-            Defaults = directs && services.All.Count > 0 ? ExpirySettings : [],
+            Defaults = directs && services.Count > 0 ? ExpirySettings : [],
             Silent = [.. silent],
             Tunnels = [.. tunnels],
             Dormant = [.. tunnels.Select(end => end.Device).Where(d => silent.Any(a => a.Interface == d && routed.Contains(a.Address)))],
             Gateways = [.. gateways.Values],
-            Timeouts = directs ? IdleTimeouts.Of(services.All.Select(declared => declared.Director)) : IdleTimeouts.None,
-            NeedsFtpHelper = directs && services.All.Any(declared => IsMasqueradedFtp(declared.Service)),
+            Timeouts = directs ? IdleTimeouts.Of(services.Select(declared => declared.Director)) : IdleTimeouts.None,
+            NeedsFtpHelper = directs && services.Any(declared => IsMasqueradedFtp(declared.Service)),
         };
     }
 

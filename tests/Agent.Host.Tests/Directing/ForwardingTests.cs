@@ -134,6 +134,7 @@ public sealed class ForwardingTests : IDisposable
     {
         var service = new VirtualService { Name = "web", Group = "g", Address = "192.0.2.1", Port = 80, RealServers = [new RealServer { Address = "192.0.2.11", Forwarding = forwarding, Tunnel = tunnel }] };
         var topology = new ClusterTopology { Name = "t", Groups = [new Group { Name = "g", Resources = [new IpResource { Name = "ip", Address = "192.0.2.1" }, new DirectorResource { Name = "d", Conntrack = conntrack }] }], VirtualServices = [service] };
-        return ForwardingPlan.For(new DeclaredServices(topology), directs, new HashSet<IPAddress> { IPAddress.Parse(own) }, _ => "eth0");
+        return ForwardingPlan.For(
+            new DeclaredServices(topology).All, directs, new HashSet<IPAddress> { IPAddress.Parse(own) }, _ => "eth0");
     }
 }
