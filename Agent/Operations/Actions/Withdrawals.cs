@@ -23,13 +23,16 @@ internal static class Withdrawals
     public static Func<ClusterStatus, Sentence?> OfPin(ClusterStatus before, string group, string? target)
     {
         var reversal = Reversal.OfPin(before, group, target is null ? group : $"{group} → {target}");
+        var lostPin = target is null ? null : new LostPin(group, target);
         return now =>
         {
-            // A pin that is gone proves nothing, because a coordinator that is just taking office does not report it yet.
-            var pin = ClusterView.Of(now).Group(group)?.PinnedTo;
+            var view = ClusterView.Of(now);
+            var pin = view.Group(group)?.PinnedTo;
             bool? isReached = pin is null ? null : pin == target;
             if (reversal.HasHappened(now, isReached))
                 return $"A later move or release of {group} has replaced this one.";
+            if (lostPin?.IsLost(view) == true)
+                return $"{group} is no longer pinned to {target}: it was released, or that node was missing meanwhile. Repeat the move.";
             return OfRunningGroup(before, now, group);
         };
     }

@@ -26,6 +26,7 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, DraftRev
     public IReadOnlyList<Impact> All() =>
     [
         .. WithoutCommits().Concat(delta.Before.Groups.SelectMany(OfGroup)).Concat(OfServices()).Concat(Resets())
+            .Concat(new AbandonedServers(view, delta).Resets())
             .DistinctBy(impact => (impact.Kind, impact.Subject)).OrderBy(impact => impact.Effect != ImpactEffect.Stop),
     ];
 

@@ -97,6 +97,24 @@ public sealed class RelocationTests
         Assert.EndsWith("lb2 is in standby", plan.WaitsFor(now)?.ToString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, "possible", true)]
+    [InlineData(false, "possible", true)]
+    [InlineData(true, "ruled-out", true)]
+    [InlineData(false, "ruled-out", false)]
+    public void A_waiting_move_ends_when_the_agents_have_dropped_its_pin(bool wasSeen, string verdict, bool ends)
+    {
+        var plan = Plan(new(OperationKind.Move, Group: "vip", Target: "lb2"));
+        if (wasSeen)
+            Assert.Null(plan.Withdrawal(Status("lb1", "lb2", Possible("lb1"), Chosen("lb2", "move"))));
+        var unpinned = Status("lb1", "lb1", Chosen("lb1", "preferred"), Possible("lb2") with { Verdict = verdict });
+        var later = unpinned.At + (2 * LostPin.Grace);
+        var stillUnpinned = unpinned with { At = later, Nodes = [.. unpinned.Nodes.Select(node => node with { ReportedAt = later })] };
+
+        Assert.Null(plan.Withdrawal(unpinned));
+        Assert.Equal(ends, plan.Withdrawal(stillUnpinned) is not null);
+    }
+
     [Fact]
     public void A_waiting_move_ends_when_a_later_one_replaces_it_and_leaves_that_ones_pin_alone()
     {
