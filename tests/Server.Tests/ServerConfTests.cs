@@ -33,6 +33,10 @@ public sealed partial class ServerConfTests
     public void A_correct_file_causes_no_warning(string file, string sender) => Assert.Equal(sender + "\n", Launch(file));
 
     [Fact]
+    public void A_logging_category_keeps_its_dots() =>
+        Assert.Equal("Debug\n", Launch("Logging:LogLevel:ClusterPortal.Server=Debug", "Logging__LogLevel__ClusterPortal.Server"));
+
+    [Fact]
     public void Every_setting_of_the_manual_is_known()
     {
         var manual = File.ReadAllText(Path.Combine(ManualPage.Root, "docs/portal.md"));
@@ -45,14 +49,14 @@ public sealed partial class ServerConfTests
     }
 
     // Only root's launcher changes to the portal's user, who does not exist here.
-    private static string Launch(string settings) => Tool.Feed(settings, "bash", "-ec", """
+    private static string Launch(string settings, string variable = "MAIL__FROM") => Tool.Feed(settings, "bash", "-ec", """
         prefix=$(mktemp -d); trap 'rm -r "$prefix"' EXIT; cd "$prefix"
         cat >server.conf
         install -D "$0" sbin/launcher
-        echo 'printenv MAIL__FROM' | install -D /dev/stdin lib/clusterportal/server/ClusterPortal.Server
+        printf '#!/bin/bash\nprintenv %s\n' "$1" | install -D /dev/stdin lib/clusterportal/server/ClusterPortal.Server
         id() { echo 1000; }; export -f id
         PG_BIN=unused CLUSTERPORTAL_SERVER_CONF=server.conf sbin/launcher run 2>&1
-        """, Path.Combine(ManualPage.Root, "build/packaging/server/clusterportal-server"));
+        """, Path.Combine(ManualPage.Root, "build/packaging/server/clusterportal-server"), variable);
 
     [GeneratedRegex(@"(?<=`)[\w:]+(?=`)", RegexOptions.None, 1_000)]
     private static partial Regex Name();

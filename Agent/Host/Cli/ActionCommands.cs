@@ -41,7 +41,7 @@ internal static class ActionCommands
         {
             { Kind: OperationKind.Restart, Group: null } => parsed.GetValue(Flags.DryRun)
                 ? Console.Out.WriteLineAsync("The agent would restart in place. Nothing stops or moves.")
-                : ControlCommands.RestartAsync(parsed.GetRequiredValue(ChangeSession.StateFolder), time, cancel),
+                : ControlCommands.RestartAndReportAsync(parsed.GetRequiredValue(ChangeSession.StateFolder), time, cancel),
             var request => new ActionRun(parsed, time, cancel).RunAsync(request, isForNode: verb.Fields is [{ Member: "node" }]),
         });
         return command;

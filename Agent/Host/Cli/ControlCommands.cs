@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text.Json;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -46,6 +48,28 @@ internal static class ControlCommands
                     + $"The agent's log says why.");
             // Ever less often: on a slow machine the questions would take the processor from the new process.
             await Task.Delay(TimeSpan.FromMilliseconds(50) + (time.GetElapsedTime(began) / 5), time, cancellation);
+        }
+    }
+
+    /// <summary>People restart the agent after editing agent.conf, so this is when they should learn of a typo in it.</summary>
+    public static async Task RestartAndReportAsync(string state, TimeProvider time, CancellationToken cancellation)
+    {
+        await RestartAsync(state, time, cancellation);
+        Console.WriteLine("The agent has restarted in place.");
+        foreach (var warning in WarningsOf(state).Where(warning => NodeWarning.CodeOf(warning) == NodeWarning.BadSetting))
+            await Console.Error.WriteLineAsync("warning: " + NodeWarning.DetailOf(warning));
+    }
+
+    private static IReadOnlyList<string> WarningsOf(string state)
+    {
+        try
+        {
+            var report = ControlClient.Ask(state, new ControlRequest("report")).Text!;
+            return JsonSerializer.Deserialize(report, ContractJson.Default.NodeReport)?.Warnings ?? [];
+        }
+        catch (AgentException)
+        {
+            return []; // The restart has succeeded all the same, and status shows the warnings too.
         }
     }
 

@@ -58,7 +58,9 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
         Assert.Empty(await Promtool.FindingsAsync(scrape));
         Assert.Matches("clusterportal_group_starts_total{.*} [2-9]", scrape);
 
-        await Child.RunAsync(0, [.. AgentProgram.Command, "restart", "--state-dir", _cluster.StateOf(1)]);
+        await File.AppendAllTextAsync(_cluster.SettingsOf(1), "\nwatchdgo = /dev/watchdog\n");
+        var restart = await Child.RunAsync(0, [.. AgentProgram.Command, "restart", "--state-dir", _cluster.StateOf(1)]);
+        Assert.Matches(@"warning: .*, line \d+ is ignored", restart);
         await ScrapeAsync(1, owner);
         stuck.ForEach(client => client.Dispose());
         _cluster.AssertUnharmed();

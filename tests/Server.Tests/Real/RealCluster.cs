@@ -269,7 +269,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     public string StateOf(int host) => _agents.StateOf(host);
 
-    private string SettingsOf(int host) => Path.Combine(StateOf(host), "agent.conf");
+    public string SettingsOf(int host) => Path.Combine(StateOf(host), "agent.conf");
 
     public async Task<HttpResponseMessage> PutAsync(ClusterTopology topology, string query = "")
     {
