@@ -36,6 +36,8 @@ public sealed record ManualArticle(string Title, string Language, string Html)
         // GitHub drops the backslash of an escaped pipe in a table's code, and Markdig keeps it.
         foreach (var code in document.Descendants<Table>().SelectMany(table => table.Descendants<CodeInline>()))
             code.Content = code.Content.Replace("\\|", "|", StringComparison.Ordinal);
+        foreach (var code in document.Descendants<CodeInline>().Where(code => code.Content.StartsWith('-')))
+            code.GetAttributes().AddClass("flag");
         NameRows(document);
         MarkReferences(document);
         // Keyboard users must be able to scroll what is wider than the page.
