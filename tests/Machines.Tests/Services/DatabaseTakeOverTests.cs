@@ -79,16 +79,21 @@ public sealed class DatabaseTakeOverTests : IDisposable
         StartPacemaker();
         _database.Watch();
         Cluster.Lab.Until(() => _database.Writer.Steady is not null && _database.IsInSync(), "Pacemaker does not serve");
-        var (first, findings) = (_database.Writer.Answers[^1], "");
+        var first = _database.Writer.Answers[^1];
+        var findings = new List<string>();
         var (second, server) = (DatabaseCluster.PeerOf(first), Cluster.Run(first, Server));
         Cluster.Observe(Import());
         var nodes = new CutOverNodes((node, step) => Cluster.Lab.CutOverAsync(Cluster.GuestOf(node), step), TimeProvider.System, default)
         {
             Progress = (phase, state) => Cluster.Say($"{phase}: {state}"),
-            Found = found => Cluster.Say(findings = string.Join('\n', found)),
+            Found = found =>
+            {
+                findings.Add(string.Join('\n', found));
+                Cluster.Say(findings[^1]);
+            },
         };
         await new TakeOver(Cluster.Topology, revision: 1, nodes).CheckAsync();
-        var handler = findings.Split('"').First(part => part.Contains("drbd-fence-peer", StringComparison.Ordinal));
+        var handler = findings.SelectMany(text => text.Split('"')).First(part => part.Contains("drbd-fence-peer", StringComparison.Ordinal));
         Parallel.ForEach(DatabaseCluster.Copies, node => Cluster.Run(node, SetHandler(handler)));
         CutReplication(first, () => Cluster.Try(first, "cibadmin --query | grep drbd-fence-by-handler") is not null);
 
