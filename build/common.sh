@@ -36,3 +36,6 @@ briefly() {
 # For millions of simulated steps: fewer and larger collections, the framework compiled for this processor, and a longer profile before code is optimised.
 # No setting of a project does the same.
 simulating() { DOTNET_TieredPGO=1 DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 DOTNET_TC_CallCountThreshold=0x400 "$@"; }
+
+# Simulations of a few minutes end before a profile pays off, so each method is optimised at its first call.
+simulating_briefly() { DOTNET_TieredCompilation=0 DOTNET_ReadyToRun=0 DOTNET_GCgen0size=0x4000000 "$@"; }

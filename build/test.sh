@@ -171,9 +171,16 @@ static_checks() {
   shellcheck build/empty-demo build/demo/client build/guides/{arm64-init,numbered-setup} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
   shellcheck build/guides/rocky-files/*
+  check_lab_types
   check_collection
   check_workflows
   dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build
+}
+
+# The lab's other Python files are older than this check.
+check_lab_types() {
+  MYPYPATH=build/guides mypy --check-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
+    build/guides/{arm64,fence_machines,kinds,numbered,qemu,rocky}.py build/ledger/{draws,mistakes,servers}.py
 }
 
 # Debian has no actionlint.
@@ -252,7 +259,7 @@ run_computing() {
   run_lane "${computing[@]}"
   if is_chosen Server.Tests && simulates_apart; then
     filter="$(filter_of Server.Tests)&Work=simulation"
-    suite=simulations simulating run_project "$results" Server.Tests --filter "$filter"
+    suite=simulations simulating_briefly run_project "$results" Server.Tests --filter "$filter"
   fi
 }
 
@@ -318,7 +325,7 @@ filter_of() { # project
 as_namespace_root=(unshare "${own_namespaces[@]}" bash -ec 'mount -t tmpfs tmpfs /run; ip link set lo up; "$@"; exit' tests)
 
 run_lane() { # projects; it leaves out those that are not chosen
-  local project filter around tuning=() threads=()
+  local project filter around tuning threads=()
   for project in "$@"; do
     is_chosen "$project" || continue
     filter=$(filter_of "$project") around=()
@@ -329,9 +336,9 @@ run_lane() { # projects; it leaves out those that are not chosen
       Lab)
         [ "$suite" = selected ] || filter+='&Proof!=long'
         run_lab "$results" "$filter" ;;
-      Agent.Core.Tests) # a short run ends before those settings pay off
-        [ "$suite" = standard ] || tuning=(simulating)
-        "${tuning[@]}" run_project "$results" "$project" --filter "$filter" ;;
+      Agent.Core.Tests)
+        if [ "$suite" = soak ]; then tuning=simulating; else tuning=simulating_briefly; fi
+        "$tuning" run_project "$results" "$project" --filter "$filter" ;;
       Agent.Linux.Tests) # the others run in the lab
         run_project "$results" "$project" --filter "$filter&FullyQualifiedName!~LinuxIpvs&FullyQualifiedName!~OnVlan" ;;
       Agent.Host.Tests) # most of its extended tests wait for the timers of real agents

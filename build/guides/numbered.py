@@ -80,7 +80,8 @@ class NumberedHost(Guest):
 
     def machine(self) -> list[str | Path]:
         settings = self.settings()
-        limited = ["sh", "-c", f'timeout -s KILL {settings.life_seconds} "$@"; echo 1 >"$0/cgroup.kill"', self.group.path]
+        script = f'timeout -s KILL {settings.life_seconds} "$@"; echo 1 >"$0/cgroup.kill"'
+        limited: list[str | Path] = ["sh", "-c", script, self.group.path]
         if not self.image.exists():
             return [*limited, *super().machine()]
         return [*limited, *self.environment(), f"megabytes={settings.megabytes}", "on_reboot=reset", *self.kernel().boot_command()]
