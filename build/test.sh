@@ -259,7 +259,7 @@ run_computing() {
   run_lane "${computing[@]}"
   if is_chosen Server.Tests && simulates_apart; then
     filter="$(filter_of Server.Tests)&Work=simulation"
-    suite=simulations simulating_briefly run_project "$results" Server.Tests --filter "$filter"
+    suite=simulations simulating run_project "$results" Server.Tests --filter "$filter"
   fi
 }
 
