@@ -74,15 +74,16 @@ compile_release() { # program, arch
   esac
   read -ra sources <<<"${sources_of[$1]}"
   fingerprint=$(dotnet --list-sdks; say "$sysroot ${options[*]}"
-    content_hash "${sources[@]}" Shared "$root"/Directory.* global.json build/release.sh \
+    content_hash "${sources[@]}" Shared "$root"/Directory.* global.json build/release.{sh,targets} \
       build/packaging/{link,yield.c,tool-call.c,packed-tables.c})
   [ "$(cat "$folder.stamp" 2>/dev/null)" != "$fingerprint" ] || return 0
   step "Compiling the released $1 for $2 (a few minutes)"
   rm -rf "$folder" "$folder.stamp"
+  compile "${project_of[$1]}"
   # The compiler and runtime packs are not in the lock files, so this restore keeps its files apart.
   LINK_TRIPLE=$triple LINK_SYSROOT=$sysroot publish "${project_of[$1]}" "release/$1-$2" -r "linux-$2" "${options[@]}" \
     --artifacts-path "$release/build" -p:RuntimeIdentifiers= -p:RestoreLockedMode=false -p:NuGetLockFilePath=obj/release.lock.json \
-    -p:RunAnalyzers=false
+    -p:ProduceReferenceAssembly=false "-p:CustomAfterDirectoryBuildTargets=$root/build/release.targets"
   check_locked_packages "${project_of[$1]}"
   find "$folder" \( -name '*.pdb' -o -name '*.dbg' -o -name '*.xml' ! -name 'ClusterPortal.*' \) -delete
   [ "$1" = server ] || rm -f "$folder"/*.xml # only the OpenAPI document needs the comments
