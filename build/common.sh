@@ -28,14 +28,18 @@ wait_for() {
 json_string() { sed -n 's/.*"'"$1"'" *: *"\([^"]*\)".*/\1/p' | head -n 1; }
 
 # For .NET programs that end within minutes or mostly idle: by default they spend more time optimising their code than they gain from it.
+# The runtime also counts no calls while new code is being loaded, which in a compiler or a test host is nearly always.
+brief_settings=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x2000 DOTNET_TC_CallCountingDelayMs=0
+  DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0)
+
 briefly() {
-  DOTNET_TieredCompilation=1 DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_EnableWriteXorExecute=0 \
-    DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 "$@"
+  local -x DOTNET_TieredCompilation=1 "${brief_settings[@]}"
+  "$@"
 }
 
 # For millions of simulated steps: fewer and larger collections, the framework compiled for this processor, and a longer profile before code is optimised.
 # No setting of a project does the same.
 simulating() { DOTNET_TieredPGO=1 DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 DOTNET_TC_CallCountThreshold=0x400 "$@"; }
 
-# Simulations of a few minutes end before a profile pays off, so each method is optimised at its first call.
-simulating_briefly() { DOTNET_TieredCompilation=0 DOTNET_ReadyToRun=0 DOTNET_GCgen0size=0x4000000 "$@"; }
+# Simulations of a few minutes gain from the profile too, but end before compiling the framework again pays off.
+simulating_briefly() { DOTNET_TieredPGO=1 DOTNET_GCgen0size=0x4000000 DOTNET_gcConcurrent=0 "$@"; }

@@ -77,7 +77,7 @@ run_suite() { # project, filter
   if ((!whole)) && [ "$suite" = standard ] && ! has_suite "${projects[0]}"; then suite=all; fi
   export DOTNET_CLI_UI_LANGUAGE=en # the output of the tests is read
   # Builds and tests start hundreds of short .NET processes. Profiling, early recompilation and spinning only cost them CPU time.
-  export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+  export "${brief_settings[@]}"
   cd "$root"
   check_sdk
   check_space "$root" 4000
@@ -259,7 +259,7 @@ run_computing() {
   run_lane "${computing[@]}"
   if is_chosen Server.Tests && simulates_apart; then
     filter="$(filter_of Server.Tests)&Work=simulation"
-    suite=simulations simulating run_project "$results" Server.Tests --filter "$filter"
+    suite=simulations simulating_briefly run_project "$results" Server.Tests --filter "$filter"
   fi
 }
 
