@@ -41,5 +41,5 @@ briefly() {
 # No setting of a project does the same.
 simulating() { DOTNET_TieredPGO=1 DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 DOTNET_TC_CallCountThreshold=0x400 "$@"; }
 
-# Simulations of a few minutes gain from the profile too, but end before compiling the framework again pays off.
+# The portal's simulations gain from the profile too, but end before compiling the framework again pays off.
 simulating_briefly() { DOTNET_TieredPGO=1 DOTNET_GCgen0size=0x4000000 DOTNET_gcConcurrent=0 "$@"; }

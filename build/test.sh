@@ -325,7 +325,7 @@ filter_of() { # project
 as_namespace_root=(unshare "${own_namespaces[@]}" bash -ec 'mount -t tmpfs tmpfs /run; ip link set lo up; "$@"; exit' tests)
 
 run_lane() { # projects; it leaves out those that are not chosen
-  local project filter around tuning threads=()
+  local project filter around threads=()
   for project in "$@"; do
     is_chosen "$project" || continue
     filter=$(filter_of "$project") around=()
@@ -336,9 +336,7 @@ run_lane() { # projects; it leaves out those that are not chosen
       Lab)
         [ "$suite" = selected ] || filter+='&Proof!=long'
         run_lab "$results" "$filter" ;;
-      Agent.Core.Tests)
-        if [ "$suite" = soak ]; then tuning=simulating; else tuning=simulating_briefly; fi
-        "$tuning" run_project "$results" "$project" --filter "$filter" ;;
+      Agent.Core.Tests) run_core_tests "$filter" ;;
       Agent.Linux.Tests) # the others run in the lab
         run_project "$results" "$project" --filter "$filter&FullyQualifiedName!~LinuxIpvs&FullyQualifiedName!~OnVlan" ;;
       Agent.Host.Tests) # most of its extended tests wait for the timers of real agents
@@ -350,6 +348,17 @@ run_lane() { # projects; it leaves out those that are not chosen
       *) run_project "$results" "$project" --filter "$filter" ;;
     esac
   done
+}
+
+# Outside a soak, the core is fastest when each method is optimised at its first call. Only the test host gets those settings,
+# because they cost each of the runner's own processes several seconds.
+run_core_tests() { # filter
+  if [ "$suite" = soak ]; then
+    simulating run_project "$results" Agent.Core.Tests --filter "$1"
+  else
+    run_project "$results" Agent.Core.Tests --filter "$1" \
+      -e DOTNET_TieredCompilation=0 -e DOTNET_ReadyToRun=0 -e DOTNET_GCgen0size=0x4000000
+  fi
 }
 
 keep_results() { # results, name
