@@ -65,7 +65,8 @@ public sealed class UnattendedRolloutTests : IDisposable
     {
         Pair.Form();
         var command = CommitBrokenStart();
-        Assert.Single(StoredRollouts);
+        // While the agent rewrites the file, its temporary copy lies beside it.
+        Assert.Single(StoredRollouts, file => Path.GetExtension(file) == ".json");
 
         Pair.Run(1, $"kill -INT {command}");
         Pair.Until(() => StoredRollouts.Length == 0, "the rollout goes on");
