@@ -9,6 +9,10 @@ namespace ClusterPortal.Server.Tests;
 public sealed class SharedPortalsFirst : ITestCollectionOrderer
 {
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        new DefaultTestCollectionOrderer().OrderTestCollections(testCollections)
-            .OrderByDescending(collection => collection.DisplayName is PortalCollection.Name or WaitingPortalCollection.Name);
+        new DefaultTestCollectionOrderer().OrderTestCollections(testCollections).OrderByDescending(SharesPortal);
+
+    /// <summary>The name of a class's own collection ends with the name of the class.</summary>
+    private static bool SharesPortal(ITestCollection collection) =>
+        collection.DisplayName.Split('.')[^1] is PortalCollection.Name or WaitingPortalCollection.Name
+            or nameof(Real.RealOperationTests) or nameof(Cli.RealCliTests) or nameof(Install.CertificateTests);
 }
