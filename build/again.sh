@@ -14,7 +14,8 @@ again() { # results
     filter=$(awk '{ print "FullyQualifiedName=" $0 }' <<<"$names" | paste -sd'|')
     mkdir -p "$results/again"
     say "Retrying those failed tests of $project that allow it, if any"
-    run_project "$results/again" "$project" --filter "($filter)&Retry=allowed&Proves!=safety"
+    run_project "$results/again" "$project" --filter "($filter)&Retry=allowed&Proves!=safety" |
+      sed 's/^No test matches.*/None of them allows a retry./'
     [ -e "$results/again/$project.crashed" ] || forgive "$results" "$project"
   done
 }

@@ -16,6 +16,15 @@ sources_declaring() ( # name, projects
   [ -z "$candidates" ] || say "$candidates"
 )
 
+# A mistyped name fails before anything is installed or built. The parts of an inherited test's name are in different files.
+check_spelling() { # name
+  local part
+  [[ $1 =~ ^[A-Za-z0-9_.+]+$ ]] || return 0
+  for part in ${1//[.+]/ }; do
+    grep -rqiF --include='*.cs' --exclude-dir={bin,obj} "$part" "$root/tests" || fail "No test has \"$part\" in its name."
+  done
+}
+
 # Sets the caller's projects. For a name that is no project, it also sets its suite, only (the name) and sources.
 select_tests() { # nothing, a project, a name, or a project and a name
   mapfile -t projects < <(test_projects)
@@ -23,6 +32,7 @@ select_tests() { # nothing, a project, a name, or a project and a name
   if project_named "$1" >/dev/null; then
     projects=("$(project_named "$1")")
     only=${2:-}
+    check_spelling "$only"
   else
     [ $# -eq 1 ] || { test_usage >&2; fail "There is no test project \"$1\"."; }
     only=$1

@@ -58,6 +58,19 @@ public sealed class TestScriptTests : IDisposable
         Assert.Single(File.ReadAllLines(_folder["boots"]));
     }
 
+    [Fact]
+    public void A_mistyped_name_after_a_project_is_refused_before_the_build()
+    {
+        const string select = "root=$PWD; source build/selection.sh; is_chosen() { false; }; select_tests Server ";
+        var mistyped = Guid.NewGuid().ToString("N");
+
+        var end = Shell(select + "StoredDataTests." + mistyped);
+
+        Assert.Equal(1, end.ExitCode);
+        Assert.Contains($"No test has \"{mistyped}\"", end.Errors, StringComparison.Ordinal);
+        Assert.Equal(0, Shell(select + "StoredDataTests+FifthRelease").ExitCode);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static void Ends(ProgramEnd end, int code, string figures) =>
