@@ -54,7 +54,8 @@ services:
       pull_policy: never
       environment:
         PORTAL: http://portal:5080
-        CLUSTERPORTAL_SIMULATE_IPVS: "1" # only where the host has not loaded ip_vs: failover works, nothing is balanced
+        # For a virtual service that you add. Without ip_vs, or under rootless Docker, failover then works, but nothing is balanced.
+        CLUSTERPORTAL_SIMULATE_IPVS: "1"
       cap_add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE]
       depends_on:
         setup: { condition: service_completed_successfully }

@@ -12,7 +12,7 @@ using ClusterPortal.Shared.Ipvs;
 namespace ClusterPortal.Agent.Demo;
 
 /// <summary>
-/// For the demo on a kernel without ip_vs: a simulated IPVS table that nftables also carries out. It balances TCP over IPv4 by direct
+/// For the demo without ip_vs or root: a simulated IPVS table that nftables also carries out. It balances TCP over IPv4 by direct
 /// routing, at random, and in proportion to the weights unless the scheduler ignores them.
 /// </summary>
 internal sealed class DemoForwarder(IKernel kernel) : IForwardingTable

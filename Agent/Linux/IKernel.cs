@@ -178,8 +178,11 @@ public sealed record NetworkRoute(IPNetwork Destination, IPAddress? Gateway, str
 /// <summary>The IPVS table (generic netlink family IPVS).</summary>
 public interface IIpvs
 {
-    /// <summary>This kernel, in this namespace, has ip_vs.</summary>
+    /// <summary>This kernel has ip_vs, and lets this process read the table.</summary>
     bool Available { get; }
+
+    /// <summary>The kernel's answer, if it has ip_vs but denied access when <see cref="Available"/> last asked. Does not block.</summary>
+    KernelException? Denial => null;
 
     IpvsReading Read();
 

@@ -13,7 +13,7 @@ public static class NodeWarning
     /// <remarks>the kernel's words</remarks>
     public const string GateRefused = "gate-refused";
 
-    /// <summary>The kernel has no IPVS, so the node cannot balance.</summary>
+    /// <summary>The kernel has no IPVS, or the agent may not use it, so the node cannot balance.</summary>
     public const string NoIpvs = "no-ip-vs";
 
     /// <summary>

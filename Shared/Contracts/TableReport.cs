@@ -40,7 +40,7 @@ public enum TableKind
     /// <summary>The kernel's own.</summary>
     [JsonStringEnumMemberName("kernel")] Kernel,
 
-    /// <summary>This kernel has no ip_vs: the agent keeps the table in memory.</summary>
+    /// <summary>IPVS is not available: the agent keeps the table in memory.</summary>
     [JsonStringEnumMemberName("memory")] Memory,
 }
 

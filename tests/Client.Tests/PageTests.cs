@@ -58,7 +58,7 @@ public sealed class PageTests : Circuit
 
     [Fact]
     public void The_table_in_memory_is_said() =>
-        Assert.Contains("this kernel has no ip_vs", Visit("services/http").Find(".tag.memory").TextContent);
+        Assert.Contains("IPVS is not available", Visit("services/http").Find(".tag.memory").TextContent);
 
     [Fact]
     public void An_unknown_cluster_is_told_so() =>

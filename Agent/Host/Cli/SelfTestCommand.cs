@@ -34,7 +34,7 @@ internal static class SelfTestCommand
         if (state.ReadIdentity() is { } identity && !topology.MayDirect(identity.Node))
             throw new AgentException($"{identity.Node} is not a director. Run this on the active director, which status shows.");
         if (!kernel.Ipvs.Available)
-            throw new AgentException(IpvsSupport.Missing.ToString());
+            throw new AgentException(IpvsSupport.WhyUnavailable(kernel.Ipvs).ToString());
         var tried = services.All.Where(s => name is null ? SelfTest.Holder(kernel, s) is not null : s.Service.Name == name).ToList();
         if (tried.Count == 0)
             throw new AgentException("This node holds no VIP of a virtual service. Run this on the active director, which status shows.");

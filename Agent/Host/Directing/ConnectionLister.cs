@@ -29,7 +29,7 @@ internal sealed class ConnectionLister(string node, IIpvs ipvs, Func<ClusterTopo
         if (current?.VirtualServices.FirstOrDefault(one => one.Name == command.Service) is not { } service)
             return CommandResult.Refused($"{node} is not a director of the service {command.Service}.");
         if (!ipvs.Available)
-            return CommandResult.Refused($"The kernel of {node} has no ip_vs, so there is no connection table to list.");
+            return CommandResult.Refused($"IPVS is not available on {node}, so there is no connection table to list.");
         if (!_reading.TryEnter())
             return CommandResult.Refused($"{node} is reading its connection table for another request. Try again in a few seconds.");
         try

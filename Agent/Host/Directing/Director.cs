@@ -59,7 +59,7 @@ public sealed partial class Director : IAsyncDisposable
     private volatile bool _hasTable;
     private volatile bool _needsTable;
 
-    /// <param name="inMemory">Simulates IPVS where the kernel has no ip_vs; null: see <see cref="Unusable"/>.</param>
+    /// <param name="inMemory">Simulates IPVS where the kernel's is unavailable; null: see <see cref="Unusable"/>.</param>
     /// <param name="changed">There is a new report.</param>
     public Director(string node, IKernel kernel, IIpvs? inMemory, TableMemory table, DirectorMemory memory,
         EventLog events, Action changed, ILoggerFactory loggers)
@@ -104,7 +104,7 @@ public sealed partial class Director : IAsyncDisposable
     /// <summary>
     /// Why this node cannot balance and how to fix that; null: it can. Readable from any thread, and rechecked every 3 s.
     /// </summary>
-    public Sentence? Unusable => _hasTable ? null : IpvsSupport.Missing;
+    public Sentence? Unusable => _hasTable ? null : IpvsSupport.WhyUnavailable(_ipvs);
 
     /// <summary>This node is a director of some service.</summary>
     public bool Active { get; private set; }
@@ -210,7 +210,7 @@ public sealed partial class Director : IAsyncDisposable
         if (!Active || services.Find(service ?? "") is not { } declared)
             return Task.FromResult(CommandResult.Refused($"{_node} is not a director of the service {service}."));
         if (!_selfTests.Forwards || !_hasTable)
-            return Task.FromResult(CommandResult.Refused($"The kernel of {_node} has no ip_vs, so the test cannot run."));
+            return Task.FromResult(CommandResult.Refused($"IPVS is not available on {_node}, so the test cannot run."));
         return Task.Factory.StartNew(new SelfTest(_kernel, _ipvs, declared, services.Nodes) { Only = server, Traffic = traffic ?? [] }.Run,
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }

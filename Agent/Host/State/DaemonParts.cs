@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace ClusterPortal.Agent.Host.State;
 
 /// <summary>What the daemon asks of its surroundings.</summary>
-/// <param name="InMemoryTable">Simulates IPVS where the kernel has no ip_vs; null: such a node cannot be a director.</param>
+/// <param name="InMemoryTable">Simulates IPVS where the kernel's is unavailable; null: such a node cannot be a director.</param>
 /// <param name="Ping">Round trip of an echo request; null: no answer within the time.</param>
 public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, ulong Incarnation,
     IKernel Kernel, IIpvs? InMemoryTable, Func<IPAddress, TimeSpan, TimeSpan?> Ping, ILoggerFactory Loggers)

@@ -10,6 +10,7 @@ internal static class Errno
     public const int NoProcess = 3; // ESRCH
     public const int Interrupted = 4; // EINTR
     public const int Again = 11; // EAGAIN
+    public const int AccessDenied = 13; // EACCES
     public const int Busy = 16; // EBUSY
     public const int Exists = 17; // EEXIST
     public const int NoDevice = 19; // ENODEV

@@ -18,6 +18,8 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
 
     private readonly NetlinkClient _generic = new(NetlinkConstants.Generic, capacity: 64 * 1024);
     private ushort? _family;
+    private volatile bool _isAvailable;
+    private volatile KernelException? _denial;
 
     public LinuxIpvs()
     {
@@ -25,7 +27,17 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
     }
 
     /// <summary>Looked for again while it is missing: the module may come later.</summary>
-    public bool Available => (_family ??= GenericNetlink.Find(_generic, IpvsConstants.Family)) is not null;
+    public bool Available
+    {
+        get
+        {
+            if (!_isAvailable && FindFamily() is not null)
+                CheckAccess();
+            return _isAvailable;
+        }
+    }
+
+    public KernelException? Denial => _denial;
 
     public IpvsReading Read()
     {
@@ -232,6 +244,29 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
         _generic.Request((request, sequence) => write(request, family, sequence), asked).OrThrow(asked);
     }
 
-    private ushort FamilyOrThrow(string asked) =>
-        Available ? _family!.Value : throw new KernelException(asked, Errno.NoEntry, "this kernel has no ip_vs: modprobe ip_vs loads it where it is installed");
+    /// <summary>Any process finds the family, but the kernel takes its commands only with CAP_NET_ADMIN outside a user namespace.</summary>
+    private void CheckAccess()
+    {
+        try
+        {
+            Get(IpvsConstants.GetInfo, IpvsInfoMessage.ReadInfo, "read the IPVS table");
+        }
+        catch (KernelException e) when (e.Errno is Errno.NotPermitted or Errno.AccessDenied)
+        {
+            _denial = e;
+            return;
+        }
+        catch (KernelException)
+        {
+            // A passing failure, such as a lack of memory, must not take the groups from a director that restarts in place.
+        }
+
+        _isAvailable = true;
+        _denial = null;
+    }
+
+    private ushort? FindFamily() => _family ??= GenericNetlink.Find(_generic, IpvsConstants.Family);
+
+    private ushort FamilyOrThrow(string asked) => FindFamily()
+        ?? throw new KernelException(asked, Errno.NoEntry, "this kernel has no ip_vs: modprobe ip_vs loads it where it is installed");
 }

@@ -14,7 +14,7 @@ public sealed class ObservationTests
         var topology = example with { Groups = [.. example.Groups.Select(group => group with { Disabled = disabled })] };
         var around = new KindSurroundings(new MemoryKernel(TimeProvider.System), "db1", 3);
         var host = new HostFindings(topology, around, hasPacemaker: true, default);
-        var report = new Observation("db1", host, []).Report(standby: false, hasTable: true);
+        var report = new Observation("db1", host, []).Report(standby: false, ipvsObstacle: null);
         Assert.Equal(topology.Groups, host.Unprobed);
         Assert.Equal(obstacles, report.Obstacles.Count(line => line.Contains("replicated database", StringComparison.Ordinal)));
     }

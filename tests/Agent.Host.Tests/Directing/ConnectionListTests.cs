@@ -104,7 +104,7 @@ public sealed class ConnectionListTests
         Assert.True(List("web", new()).Ok);
         Assert.Contains("for another request", second?.Error, StringComparison.Ordinal);
         _ipvs.Available = false;
-        Assert.Contains("has no ip_vs", List("web", new()).Error, StringComparison.Ordinal);
+        Assert.Contains("IPVS is not available", List("web", new()).Error, StringComparison.Ordinal);
     }
 
     private static AgentCommand Command(string service, ConnectionFilter filter) =>

@@ -39,6 +39,18 @@ public sealed class MissingIpvsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_director_that_may_not_read_the_table_gives_the_reason_of_the_kernel()
+    {
+        _ipvs.Denial = new KernelException("read the IPVS table", errno: 1);
+
+        await using var director = Start(simulated: null);
+
+        Assert.Contains("Operation not permitted", director.Unusable?.ToString(), StringComparison.Ordinal);
+        Assert.Contains(director.Warnings, w => w.Contains("unprivileged container", StringComparison.Ordinal));
+        Assert.DoesNotContain(director.Warnings, w => w.Contains("modprobe", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_simulating_director_is_usable_and_says_that_nothing_is_balanced()
     {
         await using var director = Start(new MemoryIpvs());

@@ -20,6 +20,8 @@ internal sealed class StubbornIpvs : IIpvs
 
     public bool Available { get; set; } = true;
 
+    public KernelException? Denial { get; set; }
+
     public bool HasFtpHelper { get; set; } = true;
 
     public int FtpHelperLoads { get; private set; }

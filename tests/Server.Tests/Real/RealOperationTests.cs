@@ -162,7 +162,7 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
         Assert.Contains(check.Findings, f => f.Contains("10.88.0.4:80", StringComparison.Ordinal));
         Assert.All(check.KeyedFindings!, ofNode => Assert.StartsWith("run-check.", ofNode?.Args?[1].Key, StringComparison.Ordinal));
         var tried = await cluster.EndedAsync((await cluster.BeginAsync(OperationKind.SelfTest, new { service = "http" })).Id);
-        Assert.True(tried.Findings.Count > 0 || tried.Error == "The kernel of a has no ip_vs, so the test cannot run.", tried.Error);
+        Assert.True(tried.Findings.Count > 0 || tried.Error == "IPVS is not available on a, so the test cannot run.", tried.Error);
         await cluster.DoAsync(OperationKind.Drain, new { service = "http", realServer = "10.88.0.4:80" });
         await cluster.UntilAsync(s => WeightOf(s) == 0, "the drained server has weight 0");
         await cluster.DoAsync(OperationKind.Undrain, new { service = "http", realServer = "10.88.0.4:80" });

@@ -68,7 +68,9 @@ internal sealed class IpvsadmProgram(string name, IIpvs ipvs, TextReader input, 
     {
         try
         {
-            return ipvs.Available && ipvs.Info() is not null ? null : "Protocol not available";
+            if (ipvs.Available)
+                return null;
+            return ipvs.Denial is { } denial ? Refusal(IpvsadmVerb.Other, denial.Errno) : "Protocol not available";
         }
         catch (KernelException e)
         {

@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Core.Placement;
-using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -23,15 +22,15 @@ internal sealed record Observation(string Node, HostFindings Host, IReadOnlyList
         && !AllStandby(Host.Topology)
         && (before.AllStandby || (before.Standby && (!standby || (Host.Groups.Count == 0 && !before.HadPredecessor))));
 
-    /// <param name="hasTable">The node can balance.</param>
-    public CutOverReport Report(bool standby, bool hasTable) => new()
+    /// <param name="ipvsObstacle">Why the node cannot balance, if it cannot.</param>
+    public CutOverReport Report(bool standby, Sentence? ipvsObstacle) => new()
     {
         Observing = true,
         Predecessors = Predecessor.Names(Predecessors),
         Groups = [.. Host.Groups.Where(g => g.IsComplete && !g.Group.OnEveryMember).Select(g => g.Group.Name)],
         PartialGroups = [.. Host.Groups.Where(g => !g.IsComplete).Select(g => g.Group.Name)],
         Differences = [.. Host.Differences.Take(MostLines).Select(Sentence.Text)],
-        Obstacles = [.. Host.Groups.Select(g => Obstacle(g, standby, hasTable)).OfType<Sentence>()
+        Obstacles = [.. Host.Groups.Select(g => Obstacle(g, standby, ipvsObstacle)).OfType<Sentence>()
             .Concat(Host.Unprobed.Where(group => !group.Disabled).Select(group => (Sentence)
                 $"The replicated database in {group.Name} cannot be taken over while it runs. See docs/guides/pacemaker.md."))
             .Concat(Retirement.Obstacles(Predecessors)).Distinct().Take(MostLines).Select(Sentence.Text)],
@@ -40,7 +39,7 @@ internal sealed record Observation(string Node, HostFindings Host, IReadOnlyList
     // A voter is a candidate for a group without addresses, but is rarely meant to run it.
     private static bool NeedsOwner(Group group) => group.Resources.Any(r => r.EndsWithLease);
 
-    private Sentence? Obstacle(FoundGroup found, bool standby, bool hasTable)
+    private Sentence? Obstacle(FoundGroup found, bool standby, Sentence? ipvsObstacle)
     {
         var name = found.Group.Name;
         if (!found.IsComplete)
@@ -49,6 +48,6 @@ internal sealed record Observation(string Node, HostFindings Host, IReadOnlyList
             return $"The group {name} runs here, and the topology does not allow that. Change the topology.";
         if (standby)
             return $"The group {name} runs here, and this node is on standby. End the standby first.";
-        return !hasTable && found.Group.Resources.Any(r => r is DirectorResource) ? IpvsSupport.Missing : null;
+        return found.Group.Resources.Any(r => r is DirectorResource) ? ipvsObstacle : null;
     }
 }

@@ -108,7 +108,7 @@ internal sealed class Observer(
         if (DrbdSetup.Of(topology, around.Node) is { Grade: "bad" } drbd)
             host.Differences.Insert(0, Sentence.Reported(drbd.Detail));
         _latest = new Observation(around.Node, host, predecessors);
-        _report = _latest.Report(Standby, director.Unusable is null);
+        _report = _latest.Report(Standby, director.Unusable);
         _trustedUntil = LeaseClock.Now + LongestTrust;
         return _latest;
     }
@@ -124,7 +124,7 @@ internal sealed class Observer(
 
     public Dictionary<string, IReadOnlyList<ConditionReport>> Rehearse() =>
         new ConditionRehearsal(parts.Identity.Node, parts.Kernel, memory.Redactor)
-            .Run(memory.Topology!, director.Unusable is null ? null : IpvsSupport.Missing);
+            .Run(memory.Topology!, director.Unusable);
 
     /// <summary>The host may have changed, so <see cref="Join"/> must not rely on the last look.</summary>
     public void Distrust() => _trustedUntil = Instant.Past;

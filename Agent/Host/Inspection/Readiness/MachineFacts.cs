@@ -14,6 +14,9 @@ public sealed record MachineFacts(string Name, string Release, bool ClockIsSynch
     /// <summary>Their names as the kernel has them, at most 15 characters (proc_pid_comm(5)).</summary>
     private static readonly HashSet<string> KnownRivals = new(["heartbeat", "ldirectord", "keepalived", "corosync", "pacemakerd", "pacemaker-contr", "ucarp"], StringComparer.Ordinal);
 
+    /// <value>What to tell a director without <see cref="HasIpvs"/>.</value>
+    public Sentence WhyNoIpvs { get; init; } = IpvsSupport.Missing;
+
     /// <value>How the agent was told to simulate IPVS where the kernel has none; null: it was not.</value>
     public Sentence? IpvsStandIn { get; init; }
 
@@ -31,6 +34,7 @@ public sealed record MachineFacts(string Name, string Release, bool ClockIsSynch
             kernel.Ipvs.Available,
             [.. Processes().Where(KnownRivals.Contains).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)])
         {
+            WhyNoIpvs = IpvsSupport.WhyUnavailable(kernel.Ipvs),
             IpvsStandIn = IpvsSupport.StandInNote,
             GateLimitation = kernel.Gate.Limitation,
         };

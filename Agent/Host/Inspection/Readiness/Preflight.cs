@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
@@ -29,7 +28,7 @@ public static class Preflight
             findings.Add(machine.HasIpvs
                 ? Good(PreflightCheck.Modules, $"ip_vs is available")
                 : machine.IpvsStandIn is { } standIn ? Warn(PreflightCheck.Modules, standIn)
-                : new(PreflightCheck.Modules, "bad", Sentence.Text(IpvsSupport.Missing)));
+                : new(PreflightCheck.Modules, "bad", Sentence.Text(machine.WhyNoIpvs)));
         }
 
         findings.Add(machine.Rivals.Count == 0
