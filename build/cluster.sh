@@ -7,7 +7,7 @@ portal_url=http://127.0.0.1:$port
 # method, path, body, its format: prints the answer, fails with the answer's own words.
 rest() {
   local answer status
-  answer=$(curl -sS -m 30 -X "$1" "$portal_url/api/v1$2" -w '\n%{http_code}' \
+  answer=$(curl -sS -m 120 -X "$1" "$portal_url/api/v1$2" -w '\n%{http_code}' \
     -H @"$runtime/authorization" -H "Content-Type: application/${4:-json}" ${3:+--data-binary "$3"}) || return 1
   status=${answer##*$'\n'}
   answer=${answer%$'\n'*}

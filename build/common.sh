@@ -4,6 +4,15 @@
 # An ordinary Debian user has no sbin directory on the PATH, but may run nft and bridge in a user namespace.
 [[ :$PATH: == *:/usr/sbin:* ]] || export PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 
+# A proxy cannot reach the portal or the tests' servers on this machine's loopback.
+no_proxy=${no_proxy:-${NO_PROXY:-}}
+[[ $no_proxy == '*' || $no_proxy == *localhost,127.0.0.1,::1 ]] || no_proxy=${no_proxy:+$no_proxy,}localhost,127.0.0.1,::1
+export no_proxy
+
+# For commands that talk only to this machine and its network namespaces.
+# shellcheck disable=SC2034 # some scripts that source this file do not use it
+without_proxy=(env -u http_proxy -u https_proxy -u all_proxy -u HTTP_PROXY -u HTTPS_PROXY -u ALL_PROXY)
+
 say() { printf '%s\n' "$*"; }
 step() { printf '\n==> %s\n' "$*"; }
 fail() { printf 'portal: %s\n' "$*" >&2; exit 1; }

@@ -100,7 +100,7 @@ run_on() {
   [ "$1" != clusterportal-agent ] || set -- "$agent_program" "${@:2}" --state-dir "$data/nodes/$host"
   inner=$(keeper_inside)
   is_root || own=(--user --preserve-credentials)
-  exec nsenter "${own[@]}" --target "$inner" --mount --pid --net ip netns exec "$host" "$@"
+  exec "${without_proxy[@]}" nsenter "${own[@]}" --target "$inner" --mount --pid --net ip netns exec "$host" "$@"
 }
 
 keeper_inside() {

@@ -34,13 +34,49 @@ explain_namespaces() { # folder of the kernel's settings
 
 check_namespaces() { has_namespaces || fail "$(explain_namespaces /proc/sys)"; }
 
+# It comes before the build, so that a system that cannot run the demo is told at once.
+prepare_for_demo() {
+  trap 'say "Docker Compose runs a demo that needs only Docker: docker compose up --build -d" >&2' EXIT
+  check_namespaces
+  check_sdk
+  check_space "$root" 2500
+  install_for_up
+  check_demo_network
+  check_demo_forwarder
+  trap - EXIT
+}
+
+# The kernel loads these modules on demand, also for an ordinary user. That fails after a kernel upgrade, until the next boot.
+check_demo_network() {
+  local refusal
+  refusal=$(unshare "${own_namespaces[@]}" sh -c 'ip link add type bridge && ip link add type veth' 2>&1) ||
+    fail "The demo needs the kernel modules bridge and veth. If the kernel was upgraded, reboot. ip says: $refusal"
+}
+
+# Only the host's root may use IPVS, so the demo of any other user balances with nftables.
+check_demo_forwarder() {
+  local refusal rules='add table ip t; add chain ip t c; add rule ip t c numgen random mod 2 0 dup to 192.0.2.1 reject'
+  is_root || refusal=$(unshare "${own_namespaces[@]}" nft "$rules" 2>&1) ||
+    fail "The demo needs root, or the kernel modules nft_numgen, nft_dup_ipv4 and nft_reject_ipv4. nft says: ${refusal%%$'\n'*}"
+}
+
 check_port() {
   ! (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null || fail "Port $1 is taken: stop what listens there, or choose another one with PORTAL_PORT=5090 ./portal up."
 }
 
 has_certificates() { [ -s /etc/ssl/certs/ca-certificates.crt ] || ! have apt-get; }
-# Its package also brings ICU, which .NET needs.
-has_postgresql() { compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; }
+
+debian_postgresql=/usr/lib/postgresql
+
+# Its package also brings ICU, which .NET needs. The portal and the tests find Debian's folders by themselves, and any other by PG_BIN.
+has_postgresql() {
+  local initdb
+  if [ -x "${PG_BIN:-}/initdb" ] || compgen -G "$debian_postgresql/*/bin/initdb" >/dev/null; then return 0; fi
+  initdb=$(command -v initdb || compgen -G '/usr/pgsql-*/bin/initdb' | sort -V | tail -n 1)
+  [ -n "$initdb" ] || return 1
+  PG_BIN=$(dirname "$(readlink -f "$initdb")")
+  export PG_BIN
+}
 
 # install_packages "package|why|test command"...: installs those whose test fails.
 install_packages() {

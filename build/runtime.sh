@@ -10,18 +10,39 @@ reachable_by_postgres() {
   setpriv --reuid=postgres --regid=postgres --clear-groups test -x "$1"
 }
 
-# Sets data. A Unix socket's path holds 107 bytes (unix(7)), and PostgreSQL's lies below.
+# A Windows drive under WSL, or a folder that a virtual machine shares, has neither FIFOs nor the modes that PostgreSQL demands.
+keeps_unix_files() { # folder
+  local probe=$1/probe-$$ mode
+  mode=$(mkfifo -m 0600 "$probe" 2>/dev/null && stat -c %a "$probe")
+  rm -f "$probe"
+  [ "$mode" = 600 ]
+}
+
+# Prints why the folder cannot hold the demo's data, or nothing. A Unix socket's path holds 107 bytes, and PostgreSQL's lies below.
+data_folder_fault() { # folder
+  if [ ${#1} -gt 60 ]; then
+    say "its name is longer than 60 characters"
+  elif ! reachable_by_postgres "$1"; then
+    say "the user \"postgres\" cannot reach it"
+  elif ! keeps_unix_files "$1"; then
+    say "$(id -un) cannot create a private FIFO there"
+  fi
+}
+
+# Sets data.
 choose_data_folder() {
+  local fault
   data=${PORTAL_DATA:-$root/.portal}
   mkdir -p "$data" || fail "The folder $data cannot be made: name another one with PORTAL_DATA."
   data=$(cd "$data" && pwd)
-  if [ ${#data} -le 60 ] && reachable_by_postgres "$data"; then return 0; fi
-  [ -z "${PORTAL_DATA:-}" ] || fail "The user \"postgres\" cannot reach $data, or its name is longer than 60 characters: name another folder with PORTAL_DATA."
+  fault=$(data_folder_fault "$data")
+  [ -n "$fault" ] || return 0
+  [ -z "${PORTAL_DATA:-}" ] || fail "The folder $data cannot hold the data, because $fault: name another one with PORTAL_DATA."
   rmdir "$data" 2>/dev/null || true
   data=/var/lib/clusterportal-demo
   is_root || data=$HOME/.local/share/clusterportal-demo
   mkdir -p "$data"
-  say "data folder: $data (PostgreSQL's own user cannot reach this checkout)"
+  say "data folder: $data (not $root/.portal, because $fault)"
 }
 
 # One "up" for each data folder.

@@ -11,10 +11,7 @@ attached() { # signal, command...
 up() {
   [ "$*" != --machines ] || { up_machines; return; }
   [ $# -eq 0 ] || fail "\"up\" takes no arguments but --machines: folder and port are set with PORTAL_DATA and PORTAL_PORT."
-  check_sdk
-  check_space "$root" 2500
-  check_namespaces
-  install_for_up
+  prepare_for_demo
   choose_data_folder
   check_space "$data" 500
   lock_data_folder
@@ -48,7 +45,7 @@ start_portal() {
     >>"$data/log/portal.log" 2>&1
   portal_pid=$!
   remember "$portal_pid" TERM
-  wait_for 180 portal_ready_or_gone || fail "The portal is not ready after three minutes: see $data/log/portal.log."
+  wait_for 600 portal_ready_or_gone || fail "The portal is not ready after ten minutes: see $data/log/portal.log."
   kill -0 "$portal_pid" 2>/dev/null || fail "The portal exited at once. The end of $data/log/portal.log: $(tail -n 5 "$data/log/portal.log")"
 }
 
@@ -58,19 +55,22 @@ portal_ready_or_gone() {
 
 start_demonstration() {
   step "Starting the demonstration: ${hosts[*]}"
-  attached KILL unshare "${own_namespaces[@]}" "$root/portal" keeper "$data" "$runtime"
+  attached KILL "${without_proxy[@]}" unshare "${own_namespaces[@]}" "$root/portal" keeper "$data" "$runtime"
   keeper_pid=$!
   printf '%s\n' "$keeper_pid" >"$runtime/keeper"
   remember "$keeper_pid" KILL
-  wait_for 30 test -e "$runtime/ready" || fail "The demonstration's network did not come up: see the messages above."
+  wait_for 600 keeper_ready_or_gone || true
+  [ -e "$runtime/ready" ] || fail "The demonstration's network did not come up: see the messages above."
 }
+
+keeper_ready_or_gone() { [ -e "$runtime/ready" ] || ended "$keeper_pid"; }
 
 # Without ip_vs, a published agent balances nothing, so its cluster never becomes healthy.
 demo_serves() {
   local status
   status=$(rest GET "/clusters/$demo_cluster/status" 2>/dev/null) || return
   [[ $(json_string grade <<<"$status") = good || (-n ${CLUSTERPORTAL_AGENT:-} && $status = *'"word":"not-balanced"'*) ]] &&
-    (run_on client curl -sf -m 1 --noproxy '*' -o /dev/null http://192.168.2.254/lvs_testpage.html)
+    (run_on client curl -sf -m 1 -o /dev/null http://192.168.2.254/lvs_testpage.html)
 }
 
 announce() {

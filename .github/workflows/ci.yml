@@ -13,6 +13,26 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  # The README's command needs neither root nor a runner of ours, so it also tests pull requests from forks.
+  standard:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      # Ubuntu restricts user namespaces, and the tests with real agents would be skipped.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: ./portal test
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: standard-test-results
+          path: TestResults
+
   test:
     # The suite installs Debian 12's peers into overlays, and boots systemd in namespaces. A hosted Ubuntu runner has other packages.
     # The job runs as root, so use a virtual machine that is replaced after each job.

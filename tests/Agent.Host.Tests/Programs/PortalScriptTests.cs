@@ -45,8 +45,49 @@ public sealed class PortalScriptTests : IDisposable
         Assert.EndsWith("/build/install-packages a c", said, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("uname", "echo Darwin", "needs Linux, and this is Darwin")]
+    [InlineData("unshare", "exit 1", "namespaces")]
+    public async Task A_system_that_cannot_run_the_demo_is_sent_to_Docker_Compose(string program, string script, string reason)
+    {
+        WriteProgram(program, script);
+
+        var said = await ShellAsync(1, $"PATH={_folder.Path}:$PATH ./portal up");
+
+        Assert.Contains(reason, said, StringComparison.Ordinal);
+        Assert.EndsWith("docker compose up --build -d", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task PostgreSQL_is_found_on_the_path()
+    {
+        WriteProgram("initdb", "true");
+
+        var said = await ShellAsync(
+            0, $"{AsUser} unset PG_BIN; debian_postgresql=/nonexistent; PATH={_folder.Path}:$PATH; has_postgresql; printenv PG_BIN");
+
+        Assert.Equal(_folder.Path, said);
+    }
+
+    [Fact]
+    public async Task The_data_leaves_a_file_system_that_cannot_hold_it()
+    {
+        WriteProgram("mkfifo", "exit 1");
+        var onWindowsDrive = $"unset PORTAL_DATA; root={_folder.Path}; HOME=$root/home; PATH=$root:$PATH";
+
+        var said = await ShellAsync(0, $"{AsUser} source build/runtime.sh; {onWindowsDrive}; choose_data_folder; echo $data");
+
+        Assert.EndsWith(_folder["home/.local/share/clusterportal-demo"], said, StringComparison.Ordinal);
+    }
+
     public void Dispose() => _folder.Dispose();
 
-    private static Task<string> ShellAsync(int exitCode, string commands, [CallerFilePath] string here = "") =>
+    private void WriteProgram(string name, string script)
+    {
+        File.WriteAllText(_folder[name], $"#!/bin/sh\n{script}\n");
+        File.SetUnixFileMode(_folder[name], UnixFileMode.UserRead | UnixFileMode.UserExecute);
+    }
+
+    internal static Task<string> ShellAsync(int exitCode, string commands, [CallerFilePath] string here = "") =>
         Child.RunAsync(exitCode, "bash", "-ec", "cd \"$0\"; " + commands, Path.GetDirectoryName(here) + "/../../..");
 }
