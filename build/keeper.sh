@@ -9,13 +9,27 @@ keeper() {
   trap 'hand_over; exit 0' TERM
   trap '' INT
   network_up
-  for host in "${hosts[@]}"; do start_host "$host"; done
+  start_hosts
   touch "$runtime/ready"
   # Open for reading and writing: a FIFO without a writer would end the loop.
   while read -r verb host; do
     obey "$verb" "$host" || say "demo: \"$verb $host\" is not known"
   done <>"$runtime/control"
 }
+
+# lvs-master gets a head start. A cluster that formed before it had reached the gateway would start on lvs-backup, and then fail back.
+start_hosts() {
+  local host
+  start_host gateway
+  start_host lvs-master
+  [ -e "$data/hold-agents" ] || wait_for 300 has_pinged_gateway lvs-master || true
+  for host in "${hosts[@]}"; do
+    [ "$(state "$host")" = on ] || start_host "$host"
+  done
+}
+
+# The gateway has answered ARP. If the user has removed the ping group, ARP for the peers has failed instead.
+has_pinged_gateway() { [ -n "$(ip -4 -n "$1" neighbour show nud reachable nud failed)" ]; } # host
 
 obey() {
   is_host "$2" || return 1
@@ -55,7 +69,7 @@ start_host() {
   set_state "$1" on
 }
 
-# The variables matter only on a kernel without ip_vs, where the demo's forwarder then balances. A published agent cannot load it.
+# The variables matter only without ip_vs or without root, where the demo's forwarder then balances. A published agent cannot load it.
 # The failover benchmark holds the agent back with a file, until the service behind the VIP listens.
 start_agent() {
   local forwarder=
@@ -84,7 +98,7 @@ stop_web_server() {
 # The probe's steady requests go to the service http. These few requests a second give the service api some traffic too.
 start_api_client() {
   supervise client api sh -c \
-    'while sleep 1; do curl -s -m 1 --fail-early --noproxy "*" "http://192.168.2.254:8080/?[1-9]"; done >/dev/null'
+    'while sleep 1; do curl -s -m 1 --fail-early "http://192.168.2.254:8080/?[1-9]"; done >/dev/null'
 }
 
 # host, name of the log, command: runs it on the host under the host's name, again a second after it ended (as systemd would).
@@ -92,7 +106,7 @@ supervise() {
   local host=$1 log=$data/log/$1.$2.log; shift 2
   # shellcheck disable=SC2016
   ip netns exec "$host" unshare --uts bash -c '
-    hostname "$0"
+    busybox hostname "$0"
     trap "kill \$! 2>/dev/null; wait; exit 0" TERM
     for ((round = 0; round < 100000; round++)); do
       "$@" & wait $!
