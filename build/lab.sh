@@ -3,13 +3,14 @@
 
 lab_usage() {
   cat <<'TEXT'
-usage: ./portal lab [-q] [-t SECONDS] [-m MEGABYTES] [-o FOLDER] [--] COMMAND [ARGUMENT...]
+usage: ./portal lab [-q | -Q] [-t SECONDS] [-m MEGABYTES] [-o FOLDER] [--] COMMAND [ARGUMENT...]
 
 Boots a kernel with every module of IPVS in seconds and runs the command in it, as root. The command sees this machine's
 files and starts in the same folder; what it writes is lost, except below /out, which is FOLDER. There is no network card:
 the command makes its own namespaces. A single argument is run by the shell; several are run directly.
 
   -q  under QEMU with two processors and all of nftables, instead of user-mode Linux with one, which starts faster
+  -Q  the same with a simpler processor and without mitigations, where programs start faster; not for benchmarks
   -t  time limit, 120 seconds by default
   -m  memory, 2048 MB by default
 
@@ -18,11 +19,12 @@ TEXT
 }
 
 lab() {
-  local machine=uml limit=120 memory=2048 out='' option
+  local machine=uml limit=120 memory=2048 out='' option processor=max kernel_options=''
   [ "${1:-}" != --help ] || { lab_usage; return; }
-  while getopts :qt:m:o: option; do
+  while getopts :qQt:m:o: option; do
     case $option in
       q) machine=qemu ;;
+      Q) machine=qemu processor=Westmere kernel_options='mitigations=off init_on_alloc=0 cryptomgr.notests norandmaps' ;;
       t) limit=$OPTARG ;;
       m) memory=$OPTARG ;;
       o) out=$OPTARG ;;
@@ -67,7 +69,7 @@ install_for_lab() { # uml or qemu
   if [ "$1" = uml ]; then
     packages+=("user-mode-linux|a kernel with ip_vs that runs as a program|have linux.uml")
   else
-    packages+=("qemu-system-x86|runs the lab's kernel|have qemu-system-x86_64" "cpio|packs its first files|have cpio")
+    packages+=("qemu-system-x86|runs the lab's kernel|have qemu-system-x86_64")
   fi
   install_packages "${packages[@]}"
 }
@@ -90,14 +92,21 @@ boot_uml() {
     con=null con0=null,fd:1 con1=null,fd:9 quiet panic=1 >"$job/console" 2>&1
 }
 
+qemu_cache=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal-lab
+
+provide_qemu_kernel() {
+  [ -e "$qemu_cache/initrd" ] || make_qemu_kernel "$qemu_cache" || fail "The lab's kernel could not be made: see the message above."
+}
+
 boot_qemu() {
-  local job=$1 out=$2 cache=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal-lab version
-  [ -e "$cache/initrd" ] || make_qemu_kernel "$cache" || fail "The lab's kernel could not be made: see the message above."
+  local job=$1 out=$2 cache=$qemu_cache version
+  provide_qemu_kernel
   version=$(ls "$cache/root/lib/modules")
   # Without tsc=reliable the kernel reads the time from an emulated HPET, which is far slower than the clock of a real host.
-  timeout -k 5 "$limit" qemu-system-x86_64 -accel tcg,thread=multi -cpu max -smp 2 -m "$memory" -nodefaults -display none -no-reboot -nic none \
+  timeout -k 5 "$limit" qemu-system-x86_64 -accel tcg,thread=multi -cpu "$processor" -smp 2 -m "$memory" \
+    -nodefaults -display none -no-reboot -nic none \
     -kernel "$cache/root/boot/vmlinuz-$version" -initrd "$cache/initrd" \
-    -append "console=ttyS0 quiet panic=-1 tsc=reliable lab.modules=$cache/root/lib/modules/$version lab.job=$job lab.guest=$root/build/lab/guest lab.console=/dev/ttyS1" \
+    -append "console=ttyS0 quiet panic=-1 tsc=reliable $kernel_options lab.modules=$cache/root/lib/modules/$version lab.job=$job lab.guest=$root/build/lab/guest lab.console=/dev/ttyS1" \
     -serial "file:$job/console" -serial stdio -device virtio-rng-pci \
     -virtfs "local,path=/,mount_tag=root,security_model=none,readonly=on,multidevs=remap" \
     -virtfs "local,path=$out,mount_tag=out,security_model=none,multidevs=remap"
@@ -108,6 +117,7 @@ make_qemu_kernel() { # folder
   local new=$1.new.$$ package version module
   step "Fetching a kernel for the lab (once)"
   mkdir -p "$new/first/modules" "$new/first/bin" "$new/root"
+  ! is_root || apt-get -q update # Debian withdraws the kernel that an old package list names
   package=$(apt-cache depends linux-image-amd64 | awk '/Depends: linux-image-[0-9]/ { print $2; exit }')
   (cd "$new" && apt-get -q download "$package" && dpkg -x ./*.deb root && rm ./*.deb) || return 1
   version=$(ls "$new/root/lib/modules")
@@ -122,7 +132,7 @@ make_qemu_kernel() { # folder
   (cd "$new" && apt-get -q download busybox-static && dpkg -x ./*.deb static && rm ./*.deb) || return 1
   find "$new/static" -path '*/bin/busybox' -type f -exec cp {} "$new/first/bin" ';'
   cp "$root/build/lab/qemu-root" "$new/first/init"
-  (cd "$new/first" && find . | cpio -o -H newc --quiet | gzip -1) >"$new/initrd"
+  (cd "$new/first" && find . | busybox cpio -o -H newc | gzip -1) >"$new/initrd"
   rm -rf "$new/first" "$new/static"
   mv -T "$new" "$1" 2>/dev/null || rm -rf "$new" # another run was first
 }

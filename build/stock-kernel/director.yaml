@@ -1,0 +1,19 @@
+name: stock-kernel
+timing: { keepaliveMs: 1000, deadtimeMs: 10000, initdeadMs: 10000 } # an emulated processor stalls for seconds
+paths:
+  - { name: lan, kind: unicast }
+nodes:
+  - { name: lvs-master, roles: [director], addresses: [{ path: lan, address: 192.168.2.250 }] }
+groups:
+  - name: web
+    resources:
+      - { kind: ip, name: vip, address: 192.168.2.254 }
+      - { kind: director, name: ipvs }
+virtualServices:
+  - name: http
+    group: web
+    address: 192.168.2.254
+    port: 80
+    realServers:
+      - { address: 192.168.2.252, port: 80 }
+      - { address: 192.168.2.253, port: 80 }

@@ -1,0 +1,47 @@
+using Xunit.Abstractions;
+
+namespace ClusterPortal.Journey.Tests;
+
+/// <summary>
+/// The README's commands in a guest with Debian's own kernel, which loads ip_vs for any user but lets only root use it.
+/// </summary>
+public sealed class StockKernelTests(ITestOutputHelper output)
+{
+    [Fact]
+    [Trait("Suite", "extended")]
+    public void The_director_of_an_ordinary_user_balances_in_the_demo_and_elsewhere_says_why_it_cannot()
+    {
+        var screen = RunInGuest("newcomer", "director", Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") ?? "");
+
+        Assert.Contains("ip_vs is loaded", screen, StringComparison.Ordinal);
+        Assert.Contains("40 of 40 requests were answered by web1 web2", screen, StringComparison.Ordinal);
+        Assert.Contains("read the IPVS table: Operation not permitted", screen, StringComparison.Ordinal);
+        Assert.Contains("A VIP is down", screen, StringComparison.Ordinal);
+        Assert.Contains("VIPs on the director: 0", screen, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("Suite", "soak")]
+    [InlineData("newcomer", "memory")]
+    [InlineData("root", "kernel")]
+    public void The_whole_demo_starts_on_the_master_balances_and_fails_over(string user, string table)
+    {
+        var screen = RunInGuest(user, "demo");
+
+        Assert.Contains("lvs-master spreads 60 of 60 requests over lvs-backup lvs-master web1 web2", screen, StringComparison.Ordinal);
+        Assert.Contains("At the start: \"failovers\":[]", screen, StringComparison.Ordinal);
+        Assert.Contains($"Tables: \"kind\":\"{table}\"", screen, StringComparison.Ordinal);
+        Assert.Contains("lvs-backup spreads 60 of 60 requests over lvs-backup web1 web2", screen, StringComparison.Ordinal);
+    }
+
+    private string RunInGuest(string user, string script, string argument = "")
+    {
+        var scripts = Repository.PathOf("build/stock-kernel");
+        using var guest = new Terminal(
+            "env", "-C", Repository.Root, "./portal", "lab", "-Q", "-t", "1140", "-m", "6144",
+            $"{scripts}/as", user, Path.GetDirectoryName(Environment.ProcessPath)!, $"{scripts}/{script}", argument);
+        Assert.True(guest.WaitForExit() == 0, guest.Screen);
+        output.WriteLine(guest.Screen);
+        return guest.Screen;
+    }
+}
