@@ -6,6 +6,7 @@ test_usage() {
 usage: ./portal test [extended | all | soak] [PROJECT] [NAME]
 
   ./portal test                   the standard suite: every layer, as any user, with the packages of "up"
+  ./portal test changed [COMMIT]  static checks, analyzers, the standard suite, and the longer tests of what has changed since COMMIT
   ./portal test NAME              the tests, in any project and suite, whose namespace, class or method contains NAME
   ./portal test PROJECT [NAME]    one project; "extended", "all" or "soak" before it selects its suite
   ./portal test PAGE.md [OPTION]  follow one guide of the manual; "guides" follows all; see build/guide run --help (root)
@@ -32,30 +33,40 @@ guests=Machines.Tests
 
 test_verb() {
   local suite=standard
+  [[ ${PORTAL_RUNS:-1} =~ ^[1-9][0-9]{0,5}$ ]] || fail "\"$PORTAL_RUNS\" is not a number of runs."
+  [[ ${PORTAL_SEED:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$PORTAL_SEED\" is not a seed."
   case ${1:-} in
     -h | --help | help) test_usage; return ;;
     journey) test_journey "${@:2}"; return ;;
+    changed) test_changed "${@:2}"; return ;;
+    static) check_statically; return ;; # started by .ci/run, not by people
     prepare) build_beside_installation; return ;; # started by .ci/run, not by people
     precompile) precompile; return ;; # started by .ci/run, not by people
     guides) test_guides '' "${@:2}"; return ;;
     *.md) test_guides "$@"; return ;;
     extended | all | soak) suite=$1; shift ;;
   esac
-  [[ ${PORTAL_RUNS:-1} =~ ^[1-9][0-9]{0,5}$ ]] || fail "\"$PORTAL_RUNS\" is not a number of runs."
-  [[ ${PORTAL_SEED:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$PORTAL_SEED\" is not a seed."
   run_suite "$@"
   if [ "$suite" = soak ] && [ $# -eq 0 ]; then soak_routed; fi
 }
 
 # dpkg uses one core, and often waits for the disk.
 build_beside_installation() {
-  local suite=extended whole=1 installation
+  local installation
   cd "$root"
   check_sdk
   { ! have apt-get || fill_peer_cache; } &
   installation=$!
-  (build_suite) || { wait "$installation"; exit 1; }
+  (build_with_analyzers) || { wait "$installation"; exit 1; }
   wait "$installation"
+}
+
+check_statically() {
+  check_sdk
+  use_peers
+  cd "$root"
+  briefly check_sources
+  briefly check_migrations
 }
 
 # Compiles the native programs with the CPU time that nothing else wants. It needs a session of its own: Linux shares the
@@ -75,20 +86,16 @@ run_suite() { # project, filter
   [ $# -le 2 ] || { test_usage >&2; fail "Too many arguments."; }
   select_tests "$@"
   if ((!whole)) && [ "$suite" = standard ] && ! has_suite "${projects[0]}"; then suite=all; fi
-  export DOTNET_CLI_UI_LANGUAGE=en # the output of the tests is read
-  # Builds and tests start hundreds of short .NET processes. Profiling, early recompilation and spinning only cost them CPU time.
-  export "${brief_settings[@]}"
-  cd "$root"
-  check_sdk
-  check_space "$root" 4000
   prepare_suite
   results=$(mktemp -d)
+  if wants_static_checks; then stage_of "$results" "static checks" check_sources; fi
   stage_of "$results" "build" build_suite
+  if wants_static_checks; then stage_of "$results" "migrations" check_migrations; fi
   mapfile -t projects < <(for project in "${projects[@]}"; do if has_suite "$project"; then say "$project"; fi; done)
   if [ "$suite" = standard ]; then
     stage_of "$results" "tests" run_standard
   else
-    stage_of "$results" "the released agent and static checks" check_beside_compiler
+    stage_of "$results" "the released agent" prepare_programs
     stage_of "$results" "the IPVS lab, packages and computing tests" compute_beside_lab
     stage_of "$results" "tests with real agents and servers" run_real
     stage_of "$results" "tests with a browser, and guides" run_with_browser
@@ -101,6 +108,9 @@ run_suite() { # project, filter
   keep_results "$results" last
   return "$status"
 }
+
+# .ci/run makes them before the journey, and then sets the variable.
+wants_static_checks() { ((whole)) && [[ $suite =~ extended|all ]] && [ -z "${PORTAL_STATIC_CHECKS_PASSED:-}" ]; }
 
 describe_full_suite() {
   cat <<'TEXT'
@@ -116,11 +126,18 @@ only_computes() { [ ${#projects[@]} -eq 1 ] && [[ " ${computing[*]} " == *" ${pr
 needs_peers() {
   case $suite in
     standard) false ;;
+    changed) is_root && has_namespaces ;;
     selected) is_root && has_namespaces && ! selection_is_standard ;;
   esac
 }
 
 prepare_suite() {
+  export DOTNET_CLI_UI_LANGUAGE=en # the output of the tests is read
+  # Builds and tests start hundreds of short .NET processes. Profiling, early recompilation and spinning only cost them CPU time.
+  export "${brief_settings[@]}"
+  cd "$root"
+  check_sdk
+  check_space "$root" 4000
   if needs_peers; then
     prepare_machine
     if [[ $suite =~ soak|selected ]]; then prepare_selection; fi
@@ -150,45 +167,20 @@ build_suite() {
     step "Building the programs and their tests"
     compile build/tests.slnf
   else
-    step "Building with analyzers; a warning is an error"
-    export CI=true
-    twice dotnet tool restore
-    compile ClusterPortal.sln
+    build_with_analyzers
   fi
+}
+
+build_with_analyzers() {
+  step "Building with analyzers; a warning is an error"
+  export CI=true
+  twice dotnet tool restore
+  compile ClusterPortal.sln
 }
 
 build_tests() { # project
   step "Building $1"
   compile "tests/$1"
-}
-
-static_checks() {
-  step "Format, scripts and migrations"
-  dotnet format whitespace --folder --verify-no-changes --include Agent/ Client/ Server/ Shared/ tests/ --exclude '**/obj/' '**/bin/'
-  shellcheck --external-sources --check-sourced portal build/compose/{*,stand-ins/postgres}.sh Server/Install/node.sh build/lab/*
-  shellcheck --external-sources .ci/run build/{install-packages,peer-layer,fresh-machine} build/guides/{machine,first-boot,guest-init}
-  shellcheck --external-sources --check-sourced build/databases/{run,recording}
-  shellcheck build/empty-demo build/demo/client build/guides/{arm64-init,numbered-setup} build/ansible/roles/*/files/*.sh
-  shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
-  shellcheck build/guides/rocky-files/*
-  check_lab_types
-  check_collection
-  check_workflows
-  dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build
-}
-
-# The lab's other Python files are older than this check.
-check_lab_types() {
-  MYPYPATH=build/guides mypy --check-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
-    build/guides/{arm64,fence_machines,kinds,numbered,qemu,rocky}.py build/ledger/{draws,mistakes,servers}.py
-}
-
-# Debian has no actionlint.
-check_workflows() {
-  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal/actionlint
-  have micromamba || { say "Without micromamba, the workflows in .github are not checked."; return; }
-  [ -x "$prefix/bin/actionlint" ] || twice timeout 300 micromamba create -y -q -p "$prefix" -c conda-forge --no-deps actionlint=1.7.12
-  "$prefix/bin/actionlint" .github/workflows/*.yml
 }
 
 # A registry may fail to answer once.
@@ -216,16 +208,12 @@ run_standard() {
   wait $!
 }
 
-# The native compiler often uses only one core, and the checks take the other.
-check_beside_compiler() {
-  local checks debian
-  { ! is_chosen Journey.Tests || build/guide prepare; } & # now, because it mostly waits for downloads
+prepare_programs() {
+  local debian
+  { if is_chosen Journey.Tests; then build/guide prepare; provide_qemu_kernel; fi; } & # now, because they mostly wait for downloads
   debian=$!
-  if is_chosen EndToEnd.Tests; then build_programs; fi # now, so that its "up" does not compile beside running agents
-  { if ((whole)) && [ "$suite" != soak ]; then static_checks; fi; } &
-  checks=$!
+  if is_chosen EndToEnd.Tests || is_chosen Journey.Tests; then build_programs; fi # now, so that no "up" compiles beside agents
   if needs_released_agent; then publish_agent; fi
-  wait "$checks"
   wait "$debian"
 }
 
@@ -252,7 +240,7 @@ with_low_priority() (
 )
 
 # Beside real agents, the portal's simulations would take the CPU time that heartbeats need.
-simulates_apart() { [ "$suite" = extended ] || [ "$suite" = all ]; }
+simulates_apart() { [[ $suite =~ extended|all ]] || { [ "$suite" = changed ] && selection_mentions '"Work", "simulation"'; }; }
 
 run_computing() {
   local filter
@@ -317,6 +305,7 @@ filter_of() { # project
     extended) say '(Suite=extended|Suite=both)&Suite!=soak' ;;
     all) say 'Suite!=soak&Suite!=journey' ;;
     selected) say "FullyQualifiedName~$only&Suite!=journey&Proof!=bench" ;;
+    changed) changed_filter "$1" ;;
     *) say "Suite=$suite" ;;
   esac
 }
@@ -332,6 +321,7 @@ run_lane() { # projects; it leaves out those that are not chosen
     case $project in
       Agent.Host.Tests | Agent.Linux.Tests) if ! in_peer_layer && has_namespaces; then around=("${as_namespace_root[@]}"); fi ;;
     esac
+    [ "$suite" != standard ] || around+=("${without_proxy[@]}") # its servers have many addresses, and it downloads nothing
     case $project in
       Lab)
         [ "$suite" = selected ] || filter+='&Proof!=long'

@@ -25,6 +25,20 @@ public sealed class TestScriptTests : IDisposable
         Ends(Shell("touch $SAMPLES/{always,Fragile}; " + Run + Sum), 1, "3 passed, 2 failed");
 
     [Fact]
+    public void A_failure_is_printed_while_its_run_goes_on()
+    {
+        // The run ends only after its failure has been printed.
+        const string run = "run() { dotnet test tests/RunnerSamples/bin/Release/net10.0/*.RunnerSamples.Tests.dll || true; "
+            + "wait_for 60 grep -q Assert.False $SAMPLES/screen; }; ";
+
+        var end = Shell("touch $SAMPLES/Safety; " + run + "logged Samples $SAMPLES/log run >$SAMPLES/screen");
+
+        Assert.Equal(0, end.ExitCode);
+        var screen = File.ReadAllText(_folder["screen"]);
+        Assert.StartsWith("FAILED in Samples: ClusterPortal.RunnerSamples.Samples.Safety", screen, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_crash_is_not_retried_even_beside_a_retryable_failure()
     {
         var end = Shell("touch $SAMPLES/{Retryable,crash}; " + Run + Sum);
