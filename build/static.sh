@@ -12,7 +12,7 @@ check_sources() {
   step "Checking the scripts"
   shellcheck --external-sources --check-sourced portal build/compose/{*,stand-ins/postgres}.sh Server/Install/node.sh build/lab/*
   shellcheck --external-sources .ci/run build/{install-packages,peer-layer,fresh-machine} build/guides/{machine,first-boot,guest-init}
-  shellcheck --external-sources --check-sourced build/databases/{run,recording} build/stock-kernel/{as,demo,director,agent-tests}
+  shellcheck --external-sources --check-sourced build/databases/{run,recording} build/stock-kernel/{as,demo,director,agent-tests,precompile}
   shellcheck build/empty-demo build/demo/client build/guides/{arm64-init,numbered-setup} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
   shellcheck build/guides/rocky-files/*

@@ -254,8 +254,9 @@ run_computing() {
 # It starts in a fraction of the time. Several agents that compile themselves would stall the lab's single processor.
 needs_released_agent() {
   case $suite in
-    selected) is_chosen Lab || { is_root && selection_mentions 'AgentProgram\.Released|Setting\("PORTAL_RUNS'; } ;;
-    *) is_chosen Lab || is_chosen EndToEnd.Tests || is_chosen Agent.Host.Tests ;;
+    selected) is_chosen Lab || is_chosen Journey.Tests ||
+      { is_root && selection_mentions 'AgentProgram\.Released|Setting\("PORTAL_RUNS'; } ;;
+    *) is_chosen Lab || is_chosen Journey.Tests || is_chosen EndToEnd.Tests || is_chosen Agent.Host.Tests ;;
   esac
 }
 

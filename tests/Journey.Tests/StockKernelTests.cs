@@ -7,6 +7,8 @@ namespace ClusterPortal.Journey.Tests;
 /// </summary>
 public sealed class StockKernelTests(ITestOutputHelper output)
 {
+    private static readonly string Scripts = Repository.PathOf("build/stock-kernel");
+
     [Fact]
     [Trait("Suite", "extended")]
     public void The_director_of_an_ordinary_user_balances_in_the_demo_and_elsewhere_says_why_it_cannot()
@@ -26,6 +28,8 @@ public sealed class StockKernelTests(ITestOutputHelper output)
     [InlineData("root", "kernel")]
     public void The_whole_demo_starts_on_the_master_balances_and_fails_over(string user, string table)
     {
+        Run($"{Scripts}/precompile", "demo-agent", "server");
+
         var screen = RunInGuest(user, "demo");
 
         Assert.Contains("lvs-master spreads 60 of 60 requests over lvs-backup lvs-master web1 web2", screen, StringComparison.Ordinal);
@@ -34,14 +38,15 @@ public sealed class StockKernelTests(ITestOutputHelper output)
         Assert.Contains("lvs-backup spreads 60 of 60 requests over lvs-backup web1 web2", screen, StringComparison.Ordinal);
     }
 
-    private string RunInGuest(string user, string script, string argument = "")
+    private string RunInGuest(string user, string script, string argument = "") => Run(
+        "env", "-C", Repository.Root, "./portal", "lab", "-Q", "-t", "3000", "-m", "6144",
+        $"{Scripts}/as", user, Path.GetDirectoryName(Environment.ProcessPath)!, $"{Scripts}/{script}", argument);
+
+    private string Run(params string[] command)
     {
-        var scripts = Repository.PathOf("build/stock-kernel");
-        using var guest = new Terminal(
-            "env", "-C", Repository.Root, "./portal", "lab", "-Q", "-t", "1140", "-m", "6144",
-            $"{scripts}/as", user, Path.GetDirectoryName(Environment.ProcessPath)!, $"{scripts}/{script}", argument);
-        Assert.True(guest.WaitForExit() == 0, guest.Screen);
-        output.WriteLine(guest.Screen);
-        return guest.Screen;
+        using var terminal = new Terminal(command) { Patience = TimeSpan.FromHours(1) };
+        Assert.True(terminal.WaitForExit() == 0, terminal.Screen);
+        output.WriteLine(terminal.Screen);
+        return terminal.Screen;
     }
 }

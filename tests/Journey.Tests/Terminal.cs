@@ -9,9 +9,6 @@ internal sealed class Terminal : IDisposable
 {
     public const string CtrlC = "\u0003";
 
-    /// <summary>A first build fits in it.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
-
     private readonly StringBuilder _screen = new();
     private readonly Process _process;
     private readonly Task _reading;
@@ -26,6 +23,9 @@ internal sealed class Terminal : IDisposable
         })!;
         _reading = ReadAsync();
     }
+
+    /// <summary>A first build fits in it.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(20);
 
     public string Screen
     {
