@@ -105,6 +105,10 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     [Collection(nameof(FourthBackup))]
     public sealed class FourthRelease(FourthBackup restored) : SinceSecond(restored);
 
+    [Trait("Suite", "extended")]
     [Collection(nameof(FifthBackup))]
     public sealed class FifthRelease(FifthBackup restored) : SinceSecond(restored);
+
+    [Collection(nameof(SixthBackup))]
+    public sealed class SixthRelease(SixthBackup restored) : SinceSecond(restored);
 }

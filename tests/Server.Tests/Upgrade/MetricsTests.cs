@@ -136,6 +136,10 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
     [Collection(nameof(FourthBackup))]
     public sealed class FourthRelease(FourthBackup restored) : MetricsTests(restored);
 
+    [Trait("Suite", "extended")]
     [Collection(nameof(FifthBackup))]
     public sealed class FifthRelease(FifthBackup restored) : MetricsTests(restored);
+
+    [Collection(nameof(SixthBackup))]
+    public sealed class SixthRelease(SixthBackup restored) : MetricsTests(restored);
 }

@@ -16,6 +16,8 @@ public sealed record Release(string Commit, string Version)
 
     public static Release Fifth { get; } = new("690bac45", "0.5.0");
 
+    public static Release Sixth { get; } = new("b18a09d6", "0.6.0");
+
     public string PathOf(string name) => Path.Combine(Folder(), Commit, name);
 
     public string Text(string name) => File.ReadAllText(PathOf(name));

@@ -10,6 +10,8 @@ public sealed class FourthBackup() : UpgradedPortal.FromBackup(Release.Fourth);
 
 public sealed class FifthBackup() : UpgradedPortal.FromBackup(Release.Fifth);
 
+public sealed class SixthBackup() : UpgradedPortal.FromBackup(Release.Sixth);
+
 public sealed class FirstDatabase() : UpgradedPortal.FromDatabase(Release.First);
 
 public sealed class SecondDatabase() : UpgradedPortal.FromDatabase(Release.Second);
@@ -19,6 +21,8 @@ public sealed class ThirdDatabase() : UpgradedPortal.FromDatabase(Release.Third)
 public sealed class FourthDatabase() : UpgradedPortal.FromDatabase(Release.Fourth);
 
 public sealed class FifthDatabase() : UpgradedPortal.FromDatabase(Release.Fifth);
+
+public sealed class SixthDatabase() : UpgradedPortal.FromDatabase(Release.Sixth);
 
 [CollectionDefinition(nameof(FirstBackup))]
 public sealed class FirstBackupCollection : ICollectionFixture<FirstBackup>;
@@ -34,3 +38,6 @@ public sealed class FourthBackupCollection : ICollectionFixture<FourthBackup>;
 
 [CollectionDefinition(nameof(FifthBackup))]
 public sealed class FifthBackupCollection : ICollectionFixture<FifthBackup>;
+
+[CollectionDefinition(nameof(SixthBackup))]
+public sealed class SixthBackupCollection : ICollectionFixture<SixthBackup>;

@@ -79,7 +79,7 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     {
         using var viewer = portal.With(portal.Release.Token("viewer"));
         var history = await viewer.GetFromJsonAsync<ClusterAvailability>("/api/v1/clusters/web/availability");
-        if (portal.Release == Release.Fourth || portal.Release == Release.Fifth)
+        if (Version.Parse(portal.Release.Version) >= Version.Parse(Release.Fourth.Version))
             Assert.NotEmpty(history!.Items);
         else
             Assert.Equal([new(0, 0, 0)], history!.Items.Select(item => item.Total).Distinct());
@@ -143,5 +143,8 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     [Trait("Suite", "extended")]
     public sealed class FourthRelease(FourthDatabase stored) : SinceSecond(stored), IClassFixture<FourthDatabase>;
 
+    [Trait("Suite", "extended")]
     public sealed class FifthRelease(FifthDatabase stored) : SinceSecond(stored), IClassFixture<FifthDatabase>;
+
+    public sealed class SixthRelease(SixthDatabase stored) : SinceSecond(stored), IClassFixture<SixthDatabase>;
 }

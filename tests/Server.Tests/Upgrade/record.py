@@ -121,6 +121,7 @@ def add_examples():
 def rare_fields():
     """What no example has."""
     nodes = [{"name": n, "roles": ["director"], "interfaces": {"eth0": "ens3"}} for n in NODES]
+    nodes[2].update(standby=True, outOfService={"standby": True, "drained": ["http/192.0.2.4:80"]})
     conditions = [{"kind": "script", "name": "script", "command": ["/bin/true", "--token", "a token"], "user": "nobody", "weight": -5},
                   {"kind": "process", "name": "process", "process": "sshd", "arguments": ["-D"], "match": "partial", "maximum": 9},
                   {"kind": "systemd", "name": "unit", "unit": "ssh.service", "rise": 2, "fall": 3, "initFail": True},
@@ -128,7 +129,7 @@ def rare_fields():
                   {"kind": "file", "name": "file", "file": "/run/drain", "reverse": True},
                   {"kind": "tcp", "name": "port", "port": 22}, {"kind": "http", "name": "page", "port": 80, "request": "/health"}]
     routing = [{"kind": "ip", "name": "ip", "address": "192.0.2.100", "trackCarrier": False},
-               {"kind": "director", "name": "table", "conntrack": True},
+               {"kind": "director", "name": "table", "conntrack": True, "timeouts": {"tcpSeconds": 7200}},
                {"kind": "route", "name": "route", "destination": "default", "via": "192.0.2.254", "table": 7, "metric": 5, "prepend": True},
                {"kind": "route", "name": "hole", "destination": "198.51.100.0/24", "type": "blackhole"},
                {"kind": "rule", "name": "rule", "priority": 100, "from": "192.0.2.100", "fwmark": 3, "table": 7}]
@@ -150,7 +151,7 @@ def rare_fields():
                    {"name": "client", "resources": [{"kind": "systemd", "name": "client", "unit": "client.service"}],
                     "constraints": [{"kind": "after", "group": "vip", "restart": True}]}],
         "virtualServices": [{"name": "http", "group": "vip", "address": "192.0.2.100", "port": 80, "check": check,
-                             "realServers": [{"address": "192.0.2.3"}]}],
+                             "realServers": [{"address": "192.0.2.3"}, {"name": "c", "address": "192.0.2.4", "drain": True}]}],
         "fenceDevices": [{"name": "power", "agent": "fence_ipmilan", "nodes": NODES, "parameters": {"password": "of the device"},
                           "nodeDelaysMs": {"a": 5000}, "randomDelayMs": 1000, "plugParameter": "none"},
                          {"name": "disk", "agent": "fence_scsi", "nodes": NODES, "action": "off", "unfence": True}],
