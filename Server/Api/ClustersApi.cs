@@ -32,7 +32,7 @@ public static class ClustersApi
 
     private static async Task<Results<Created<ClusterInfo>, ProblemHttpResult>> Create(HttpContext http, TopologyService topologies)
     {
-        var topology = await http.TopologyAsync();
+        var topology = (await http.TopologyAsync()).As(file => file.Written);
         if (topology.Error is { } malformed)
             return Problems.Of(malformed);
         var created = await topologies.CreateAsync(http.Actor(), topology.Value!, http.Why(), http.RequestAborted);

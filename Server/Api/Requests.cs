@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
@@ -69,7 +70,7 @@ public static class Requests
     }
 
     /// <summary>The body, JSON or YAML, as a topology whose shape is right; its rules are checked later.</summary>
-    public static async Task<Answer<ClusterTopology>> TopologyAsync(this HttpContext http)
+    internal static async Task<Answer<AppliedFile>> TopologyAsync(this HttpContext http)
     {
         var text = await http.TextAsync();
         if (text.Error is { } error)
@@ -77,11 +78,12 @@ public static class Requests
         try
         {
             var isYaml = http.Request.ContentType?.Contains("yaml", StringComparison.OrdinalIgnoreCase) == true;
-            return TopologyText.Parse(isYaml ? Yaml.ToJsonOnSameLines(text.Value!) : text.Value!);
+            var json = isYaml ? Yaml.ToJsonOnSameLines(text.Value!) : text.Value!;
+            return TopologyText.Parse(json).As(written => new AppliedFile(written, json, ExportStamp.In(text.Value!)));
         }
         catch (FormatException e)
         {
-            return Answers.Not<ClusterTopology>(Codes.Invalid, $"{e.Message}", [new("", "not-yaml", e.Message)]);
+            return Answers.Not<AppliedFile>(Codes.Invalid, $"{e.Message}", [new("", "not-yaml", e.Message)]);
         }
     }
 }

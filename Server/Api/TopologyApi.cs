@@ -1,5 +1,7 @@
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Server.Admission;
+using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
@@ -40,24 +42,43 @@ public static class TopologyApi
 
     private static async Task<IResult> Put(
         string cluster, HttpContext http, PlanService plans, LiveClusters live, AdmissionService admission, TopologyService topologies,
-        bool dryRun = false, bool trial = false, string? allow = null, string? accept = null)
+        ClusterLoader loader, bool dryRun = false, bool trial = false, string? allow = null, string? accept = null, string? keep = null)
     {
-        var topology = await http.TopologyAsync();
-        if (topology.Error is { } malformed)
+        if (keep is not (null or "unlisted" or "all"))
+            return Problems.Invalid("keep must be unlisted or all.", "/keep", "unknown-word");
+        var body = await http.TopologyAsync();
+        if (body.Error is { } malformed)
             return Problems.Of(malformed);
+        var file = body.Value!;
         if (dryRun)
         {
-            var plan = live.Find(cluster) is null && http.Request.Headers.IfNoneMatch == "*"
-                ? Answers.Ok(await topologies.PlanCreationAsync(http.Actor(), topology.Value!, http.RequestAborted))
-                : await plans.PlanAsync(cluster, topology.Value!, askNodes: true, http.RequestAborted);
-            return plan.Error is { } unplanned ? Problems.Of(unplanned) : TypedResults.Ok(plan.Value);
+            var known = live.Find(cluster);
+            if (known is null && http.Request.Headers.IfNoneMatch == "*")
+                return TypedResults.Ok(await topologies.PlanCreationAsync(http.Actor(), file.Written, http.RequestAborted));
+            var meant = Meant(file, keep, known);
+            var planned = await plans.PlanAsync(cluster, meant, askNodes: true, http.RequestAborted);
+            return Planned(planned.As(plan => plan with { Problems = [.. plan.Problems, .. ProblemLimits.First(file.Kept(meant))] }));
         }
 
         var etag = http.IfMatch();
         if (etag.Error is { } missing)
             return Problems.Of(missing);
-        var edit = new TopologyEdit(http.Actor(), cluster, topology.Value!, etag.Value!, http.Why());
+        // Another replica may have saved the revision that the ETag names, and the work to keep is in that one.
+        var there = await loader.FindAsync(cluster, etag.Value!, http.RequestAborted);
+        var edit = new TopologyEdit(http.Actor(), cluster, Meant(file, keep, there), etag.Value!, http.Why());
         return await ChangeAsync(http, admission, edit, new(allow, accept), trial);
+    }
+
+    /// <summary>Released clients end a drain by removing its field from what they have read, so a plain PUT replaces everything.</summary>
+    private static ClusterTopology Meant(AppliedFile file, string? keep, LiveCluster? cluster)
+    {
+        if (cluster is null)
+            return file.Written;
+        if (keep == "unlisted")
+            return file.ApplyTo(cluster.Head.Topology);
+        if (keep == "all" || file.IsUnchangedExport)
+            return file.RestoreTo(cluster.Head.Topology);
+        return file.Written;
     }
 
     internal static async Task<IResult> ChangeAsync(

@@ -79,8 +79,9 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<TopologyPlan>(cluster);
         var (meant, missing) = TopologySecrets.Restore(topology, head.Topology);
-        var problems =
-            ProblemLimits.First([.. NameProblems(cluster, meant), .. missing, .. TopologyRules.CheckChange(meant, head.Topology)]);
+        var returned = AppliedFile.Returned(meant, head.Topology);
+        var broken = TopologyRules.CheckChange(meant, head.Topology);
+        var problems = ProblemLimits.First([.. NameProblems(cluster, meant), .. missing, .. returned, .. broken]);
         return Answers.Ok(new TopologyPlan(problems, TopologyDiff.Compute(head.Topology, meant)));
     }
 

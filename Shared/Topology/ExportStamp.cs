@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 
 namespace ClusterPortal.Shared.Topology;
@@ -30,6 +31,19 @@ public sealed partial record ExportStamp(long Revision, string Hash)
     public static ExportStamp? In(string yaml) => From(Line().Match(yaml));
 
     public override string ToString() => NamesContent ? Hash : string.Create(CultureInfo.InvariantCulture, $"{Revision}-{Hash}");
+
+    /// <summary>Whether the document is the export with this content, in its full or short form, without even a default added.</summary>
+    internal bool Fits(string json)
+    {
+        if (CanonicalJson.Parse(json).Topology is not { } topology)
+            return false;
+        var full = CanonicalJson.WriteIndented(topology);
+        if (OfContent(full) != this)
+            return false;
+        var document = JsonElement.Parse(json.TrimStart('\uFEFF'));
+        return JsonElement.DeepEquals(document, JsonElement.Parse(full))
+            || JsonElement.DeepEquals(document, JsonElement.Parse(SparseJson.Write(topology)));
+    }
 
     private static ExportStamp? From(Match match)
     {

@@ -39,7 +39,11 @@ internal static class ChangeCommands
         var file = new TopologyFile(path, TopologyInput.ReadText(path));
         // Standard input may be anybody's file, so it is not remembered.
         var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
-        var (plan, revision) = await session.ApplyAsync(TopologyInput.Read(file), file: file);
+        var applied = TopologyInput.Read(file);
+        var meant = applied.ApplyTo(session.Topology);
+        foreach (var kept in applied.Kept(meant))
+            Terminal.Note($"warning: {kept.Message}");
+        var (plan, revision) = await session.ApplyAsync(meant, file: file);
         if (!session.IsDryRun && isRemembered)
             session.Bases.Applied(file, ExportStamp.Of(revision.Number, revision.Hash));
         return plan;
@@ -89,7 +93,7 @@ internal static class ChangeCommands
             var newest = CanonicalJson.ReadStored(current.Document);
             var shown = parsed.GetValue(number) is { } earlier ? Find(state, earlier) ?? throw Missing(state, earlier) : newest;
             var hidden = Secrets.Hide(shown, newest);
-            var stamp = MemberHistory.ContentOf(hidden);
+            var stamp = AppliedFile.ContentOf(hidden);
             // Whoever asks for an earlier revision means to go back, so only the changes from now on count against that file.
             if (parsed.GetValue(number) is not null && state.Standalone.HasKey)
                 ChangeSession.BasesOf(state, current).Exported(stamp, ExportStamp.Of(current.Number, current.Hash));

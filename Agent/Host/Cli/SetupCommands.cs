@@ -52,7 +52,7 @@ internal sealed class SetupCommands
             var written = parsed.GetValue(file) is { } path && !Has(vip, peer, check, name, import, answer)
                 ? new TopologyFile(path, TopologyInput.ReadText(path)) : null;
             var topology = TopologyInput.Validate(
-                written is not null ? TopologyInput.Read(written)
+                written is not null ? TopologyInput.Read(written).Written
                 : Has(vip) && !Has(file, import, answer) ? first.OfFlags(parsed.GetValue(vip)!, parsed.GetValue(check))
                 : Has(import) && !Has(file, vip, check) ? first.OfImport(
                     CheckConfigCommand.Files(parsed.GetValue(import)!), CheckConfigCommand.Answers(parsed.GetValue(answer) ?? []),

@@ -7,7 +7,7 @@ namespace ClusterPortal.Agent.Operations.Editing;
 
 /// <summary>
 /// Drains, maintenance and a node's time out of service are stored in the topology, but they describe work that is going on now.
-/// A rollback leaves them as they are.
+/// A rollback leaves them as they are, and so does an <see cref="AppliedFile"/>.
 /// </summary>
 internal static class RollbackTarget
 {
@@ -30,7 +30,9 @@ internal static class RollbackTarget
         .Select(harm => (Sentence)$"This restores revision {revision}, which was rolled back because it did harm: {harm}")
         .Take(1);
 
-    private static ClusterTopology WithState(ClusterTopology old, ClusterTopology current)
+    public static bool HasServer(VirtualService service) => service.RealServers.Any(server => server is { Drain: false, Weight: > 0 });
+
+    public static ClusterTopology WithState(ClusterTopology old, ClusterTopology current)
     {
         var services = current.VirtualServices.ToLookup(service => service.Name, StringComparer.Ordinal);
         return old with
@@ -58,6 +60,7 @@ internal static class RollbackTarget
         var drains = current.RealServers.ToLookup(s => IpvsCompiler.ServerName(current, s), s => s.Drain, StringComparer.Ordinal);
         var servers = old.RealServers.Select(s =>
             s with { Drain = drains[IpvsCompiler.ServerName(old, s)].FirstOrDefault(s.Drain) }).ToList();
-        return servers.Exists(server => server is { Drain: false, Weight: > 0 }) ? old with { RealServers = servers } : old;
+        var kept = old with { RealServers = servers };
+        return HasServer(kept) ? kept : old;
     }
 }

@@ -8,16 +8,18 @@ namespace ClusterPortal.Agent.Operations.Editing;
 /// </summary>
 internal static class ServiceEdits
 {
-    /// <param name="server">A <see cref="ServiceServer.Name"/>.</param>
-    public static ClusterTopology Drain(ClusterTopology topology, string server) => WithDrain(topology, [server], drain: true);
+    /// <param name="servers">Each is a <see cref="ServiceServer.Name"/>.</param>
+    public static ClusterTopology Drain(ClusterTopology topology, params IEnumerable<string> servers) =>
+        WithDrain(topology, servers, drain: true);
 
-    /// <summary>The server also leaves its node's record, so that the node's return does not end a later drain.</summary>
-    public static ClusterTopology Undrain(ClusterTopology topology, string server)
+    /// <summary>A server also leaves its node's record, so that the node's return does not end a later drain.</summary>
+    public static ClusterTopology Undrain(ClusterTopology topology, params IEnumerable<string> servers)
     {
-        return WithDrain(topology, [server], drain: false) with { Nodes = [.. topology.Nodes.Select(Forget)] };
+        var names = servers.ToHashSet(StringComparer.Ordinal);
+        return WithDrain(topology, names, drain: false) with { Nodes = [.. topology.Nodes.Select(Forget)] };
 
         Node Forget(Node node) => node.OutOfService is { } record
-            ? node with { OutOfService = record with { Drained = [.. record.Drained.Where(name => name != server)] } }
+            ? node with { OutOfService = record with { Drained = [.. record.Drained.Where(name => !names.Contains(name))] } }
             : node;
     }
 
@@ -47,11 +49,12 @@ internal static class ServiceEdits
     public static OutOfService? RecordOf(ClusterTopology topology, string name) =>
         topology.Nodes.FirstOrDefault(node => node.Name == name)?.OutOfService;
 
-    private static ClusterTopology WithNode(ClusterTopology topology, string name, Func<Node, Node> edit) =>
+    public static ClusterTopology WithNode(ClusterTopology topology, string name, Func<Node, Node> edit) =>
         topology with { Nodes = [.. topology.Nodes.Select(node => node.Name == name ? edit(node) : node)] };
 
-    private static ClusterTopology WithDrain(ClusterTopology topology, IReadOnlyList<string> servers, bool drain)
+    private static ClusterTopology WithDrain(ClusterTopology topology, IEnumerable<string> servers, bool drain)
     {
+        var names = servers.ToHashSet(StringComparer.Ordinal);
         return topology with { VirtualServices = [.. topology.VirtualServices.Select(Edit)] };
 
         VirtualService Edit(VirtualService service) => service with
@@ -59,6 +62,6 @@ internal static class ServiceEdits
             RealServers = [.. service.RealServers.Select(server => IsMeant(new(service, server)) ? server with { Drain = drain } : server)],
         };
 
-        bool IsMeant(ServiceServer one) => servers.Contains(one.Name, StringComparer.Ordinal);
+        bool IsMeant(ServiceServer one) => names.Contains(one.Name);
     }
 }

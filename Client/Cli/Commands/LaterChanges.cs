@@ -32,15 +32,22 @@ internal static class LaterChanges
             var objections = await CompareAsync(session, cluster, basis, newest, planned);
             if (objections is [] || !session.Approval.IsStrict || bases.ExportOf(file) is not { } export)
                 return objections;
-            if (!export.NamesContent && await StampOfAsync(session, cluster, export.Revision) == export)
-                export = await ContentOfAsync(session, cluster, export.Revision);
-            return StaleFile.UnlessRestore(objections, file, export);
+            return StaleFile.UnlessRestore(objections, file, await AsContentAsync(session, cluster, export));
         }
         catch (CliException e) when (!session.Approval.IsStrict)
         {
             Terminal.Note($"warning: The file may be outdated, and later changes cannot be read. {e.Message}");
             return [];
         }
+    }
+
+    /// <summary>The portal cannot tell this of a JSON export, which has no comment.</summary>
+    public static async Task<bool> IsUnchangedExportAsync(Session session, PortalAnswer current, TopologyFile file)
+    {
+        if (Session.BasesOf(current).ExportOf(file) is not { } export)
+            return false;
+        var content = await AsContentAsync(session, Session.PathOf($"{current.Json["name"]}"), export);
+        return content.Fits(ResolvedTopology.WithPlaceholders(file).Json);
     }
 
     /// <summary>For a command whose own result must not depend on this request.</summary>
@@ -68,6 +75,13 @@ internal static class LaterChanges
         }
 
         return known;
+    }
+
+    /// <summary>A stamp that names a revision of another cluster stays as it is, and so equals no content.</summary>
+    private static async Task<ExportStamp> AsContentAsync(Session session, string cluster, ExportStamp export)
+    {
+        var namesOwnRevision = !export.NamesContent && await StampOfAsync(session, cluster, export.Revision) == export;
+        return namesOwnRevision ? await ContentOfAsync(session, cluster, export.Revision) : export;
     }
 
     private static async Task<ExportStamp> ContentOfAsync(Session session, string cluster, long number) =>

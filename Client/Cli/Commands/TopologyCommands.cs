@@ -14,6 +14,11 @@ namespace ClusterPortal.Client.Cli.Commands;
 /// <summary>plan and apply.</summary>
 internal static class TopologyCommands
 {
+    // The end of the query, which says what becomes of today's drains, maintenance and nodes out of service.
+    private const string KeepNothing = "";
+    private const string KeepUnlisted = "&keep=unlisted";
+    private const string KeepAll = "&keep=all";
+
     public static readonly Option<bool> TrialOption = new("--trial")
     {
         Description = "Roll the change out node by node, and roll it back if it causes a failure.",
@@ -52,7 +57,7 @@ internal static class TopologyCommands
 
             if (change.Current is { } current && change.Forecast.Plan.Changes.Count > 0)
             {
-                await ChangeAsync(session, change, Session.BasesOf(current));
+                await ChangeAsync(session, change, change.StaysOutdated ? null : Session.BasesOf(current));
                 return;
             }
 
@@ -60,7 +65,8 @@ internal static class TopologyCommands
             if (change.Forecast.Plan.Problems.Any(problem => problem.Code == TopologyPlan.DuplicateCluster))
                 await session.Approval.PauseAsync();
             var cluster = change.Current ?? await session.Portal.SendAsync(Save(session, change, HttpMethod.Post, "clusters"));
-            Session.BasesOf(cluster).Applied(change.File, ExportStamp.Parse(cluster.ETag));
+            if (!change.StaysOutdated)
+                Session.BasesOf(cluster).Applied(change.File, ExportStamp.Parse(cluster.ETag));
             Report(session, change.Cluster, change.Current is null ? "created" : "unchanged", cluster.Json["revision"]);
         });
     }
@@ -73,13 +79,13 @@ internal static class TopologyCommands
         var topology = await session.Portal.GetAsync(path + "/topology");
         edits.ApplyTo(topology);
         var (cluster, file) = ($"{current.Json["name"]}", TopologyFile.Edited(topology.ToJsonString()));
-        var forecast = await ForecastAsync(session, cluster, file, current);
+        var forecast = await ForecastAsync(session, cluster, file, current, KeepNothing);
         if (session.Args.GetValue(Flags.DryRun))
             Show(session, forecast, $"No changes: {cluster} has these settings already.", file: file);
         else if (forecast.Plan.Changes.Count == 0)
             Report(session, cluster, "unchanged", current.Json["revision"]);
         else
-            await ChangeAsync(session, new Change(file, cluster, current, forecast), bases: null);
+            await ChangeAsync(session, new Change(file, cluster, current, forecast, KeepNothing), bases: null);
     }
 
     /// <summary>Prints a plan that is not carried out.</summary>
@@ -118,10 +124,10 @@ internal static class TopologyCommands
         var (service, forecast) = (await ServiceCheck.BeforeAsync(session, path), change.Forecast);
         var saved = await Consent.SendAsync(session, async isAgain =>
         {
-            forecast = isAgain ? await ForecastAsync(session, change.Cluster, change.File, change.Current) : change.Forecast;
+            forecast = isAgain ? await ForecastAsync(session, change.Cluster, change.File, change.Current, change.Keep) : change.Forecast;
             await AnnounceAsync(session, forecast, Terminal.Line, change.File);
             return forecast;
-        }, query => Save(session, change, HttpMethod.Put, $"{path}/topology{query}"), isTrial);
+        }, query => Save(session, change, HttpMethod.Put, $"{path}/topology{query}{change.Keep}"), isTrial);
         if (isTrial)
         {
             session.Continues = Operations.Continuation(path, CliJson.Read<ClusterOperation>(saved.Json));
@@ -164,10 +170,12 @@ internal static class TopologyCommands
         // A file without a usable name is still sent: the portal says what is wrong with it.
         var cluster = file.Name is { } name && name.Any(char.IsAsciiLetterOrDigit) && !name.Any(char.IsControl) ? name : "-";
         var current = await FindAsync(session, cluster);
-        var forecast = await ForecastAsync(session, cluster, file, current);
+        var isRestore = current is not null && await LaterChanges.IsUnchangedExportAsync(session, current, file);
+        var keep = isRestore ? KeepAll : KeepUnlisted;
+        var forecast = await ForecastAsync(session, cluster, file, current, keep);
         if (current is not null && forecast.Plan.Changes is [_, ..] planned)
             forecast = forecast with { Objections = await LaterChanges.UndoneAsync(session, current, file, planned) };
-        return new Change(file, cluster, current, forecast);
+        return new Change(file, cluster, current, forecast, keep);
     }
 
     /// <summary>A file without references is left to the portal, which may know more fields than this program.</summary>
@@ -182,9 +190,10 @@ internal static class TopologyCommands
             };
     }
 
-    private static async Task<ShownPlan> ForecastAsync(Session session, string cluster, TopologyFile file, PortalAnswer? current)
+    private static async Task<ShownPlan> ForecastAsync(
+        Session session, string cluster, TopologyFile file, PortalAnswer? current, string keep)
     {
-        var answer = await session.Portal.SendAsync(new(HttpMethod.Put, Session.PathOf(cluster) + "/topology?dryRun=true")
+        var answer = await session.Portal.SendAsync(new(HttpMethod.Put, Session.PathOf(cluster) + "/topology?dryRun=true" + keep)
         {
             File = file,
             Headers = [("If-None-Match", current is null ? "*" : null)],
@@ -214,5 +223,10 @@ internal static class TopologyCommands
     }
 
     /// <param name="Current">Null: the cluster does not exist yet.</param>
-    private sealed record Change(TopologyFile File, string Cluster, PortalAnswer? Current, ShownPlan Forecast);
+    private sealed record Change(TopologyFile File, string Cluster, PortalAnswer? Current, ShownPlan Forecast, string Keep)
+    {
+        /// <value>A restored export still says "drain: false". That counts once the file is edited, and must then be noticed.</value>
+        public bool StaysOutdated =>
+            Keep == KeepAll && Forecast.Plan.Problems.Any(problem => problem.Code is OperationKind.Drain or OperationKind.Maintenance);
+    }
 }

@@ -18,7 +18,7 @@ internal static class StaleFile
         var written = CanonicalJson.Parse(ResolvedTopology.WithPlaceholders(file).Json).Topology;
         if (written is null || ExportStamp.OfContent(CanonicalJson.WriteIndented(written)) != exported)
             return objections;
-        Terminal.Note("warning: The file is an unchanged export of an earlier revision. Applying it undoes all later changes.");
+        Terminal.Note("warning: The file is an unchanged export of an earlier revision. Applying it undoes later edits.");
         return [];
     }
 

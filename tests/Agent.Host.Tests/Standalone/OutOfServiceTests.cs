@@ -48,6 +48,35 @@ public sealed class OutOfServiceTests : IDisposable
         Assert.Contains("b still gets connections as a real server of web", Pair.Command(2, "standby"));
     }
 
+    [RootFact]
+    public void Neither_a_written_file_nor_an_export_ends_the_work_unless_it_says_so()
+    {
+        FormDirectors();
+        Pair.Command(1, "undrain admin 10.88.0.1:81 --no-wait");
+        var exported = Topology();
+        var written = exported.Split('\n', 2)[1];
+        Pair.Command(1, "out-of-service b --no-wait");
+        Pair.Command(1, "drain admin 10.88.0.3:81 --no-wait");
+        var busy = Topology();
+
+        Assert.Contains("Unchanged: ", Run("apply --allow none", exported));
+        Assert.Contains("b stays out of service", Run("plan --check", written));
+        Run("apply --allow none", written + "description: edited");
+        Run("apply --allow none", exported);
+        Assert.Equal(busy, Topology());
+
+        Run("apply --no-wait", written.Replace("- name: b\n", "- name: b\n  standby: false\n"));
+        Assert.DoesNotContain("outOfService", Topology());
+        Run("apply --no-wait", Topology().Replace("drain: true", ""));
+        Assert.Equal(exported, Topology());
+    }
+
+    private string Run(string command, string file)
+    {
+        File.WriteAllText(Pair.PathOf("file.yaml"), file);
+        return Pair.Command(1, $"{command} -f {Pair.PathOf("file.yaml")}");
+    }
+
     private void FormDirectors()
     {
         var named = Pair.Wrapper;

@@ -75,10 +75,10 @@ public sealed class RoutineChangeTests : IDisposable
         var exported = Export(1);
         Apply(1, exported + "description: first", "--allow none");
         Apply(1, exported + "description: second", "--allow none"); // the same file's own change
-        Apply(2, Export(2).Replace("- name: b\n", "- name: b\n  maintenance: true\n"));
+        Apply(2, Export(2).Replace("- name: b\n", "- name: b\n  standby: true\n"));
 
-        Assert.Matches("(?s)would undo.*/nodes/b/maintenance", Apply(1, exported + "description: third", "--allow none", exitCode: 1));
-        Assert.Contains("maintenance: true", Export(1));
+        Assert.Matches("(?s)would undo.*/nodes/b/standby", Apply(1, exported + "description: third", "--allow none", exitCode: 1));
+        Assert.Contains("standby: true", Export(1));
         Assert.Contains("would undo", Apply(1, exported + "description: third"));
 
         File.WriteAllText(Pair.PathOf("mine"), Export(1).Replace("third", "mine"));

@@ -28,6 +28,8 @@ public sealed class AnsibleModuleTests(PortalFixture portal) : IDisposable
 
         Assert.Matches(@"""msg"": .*:4:\d+", await PlayAsync(2, Topology("high")));
         await _user.OkAsync("edit", "--set", "/nodes/n2/maintenance=true");
+        Assert.Contains("changed=0", await PlayAsync(0, Topology(password: "hunter3")), StringComparison.Ordinal);
+        await _user.OkAsync("edit", "--set", "/nodes/n2/priority=7");
         Assert.Contains("would undo", await PlayAsync(2, Topology()), StringComparison.Ordinal);
     }
 

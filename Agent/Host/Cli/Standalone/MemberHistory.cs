@@ -39,12 +39,9 @@ internal sealed class MemberHistory(StateDirectory state, JoinSecret held, Membe
         if (objections is [] || !isStrict)
             return objections;
         if (!export.NamesContent && Find(export.Hash) is { } exported)
-            export = ContentOf(exported);
+            export = AppliedFile.ContentOf(exported);
         return StaleFile.UnlessRestore(objections, file, export);
     }
-
-    public static ExportStamp ContentOf(ClusterTopology topology) =>
-        ExportStamp.OfContent(CanonicalJson.WriteIndented(Secrets.Hide(topology)));
 
     private IReadOnlyList<string> Undone(ExportStamp export, ExportStamp seen, IReadOnlyList<TopologyChange> planned)
     {
@@ -54,7 +51,7 @@ internal sealed class MemberHistory(StateDirectory state, JoinSecret held, Membe
         {
             oldest = Math.Min(oldest, revision.Number);
             var topology = CanonicalJson.ReadStored(revision.Document);
-            if (!revision.Hash.StartsWith(seen.Hash, StringComparison.Ordinal) && ContentOf(topology) != export)
+            if (!revision.Hash.StartsWith(seen.Hash, StringComparison.Ordinal) && AppliedFile.ContentOf(topology) != export)
                 continue;
             var undone = StaleFile.Undone([.. TopologyDiff.Compute(topology, held.Topology)], planned, byOthers: true);
             return StaleFile.Objections(revision.Number, held.Revision.Number, undone, revisions: []);

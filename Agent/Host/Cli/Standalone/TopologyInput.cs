@@ -33,7 +33,7 @@ internal static class TopologyInput
     }
 
     /// <summary>YAML or JSON, with the secrets that it refers to.</summary>
-    public static ClusterTopology Read(TopologyFile file)
+    public static AppliedFile Read(TopologyFile file)
     {
         var (path, text) = (file.Path, file.Text);
         if (string.IsNullOrWhiteSpace(text))
@@ -44,8 +44,13 @@ internal static class TopologyInput
         {
             var parsed = CanonicalJson.Parse(text);
             if (parsed.Problems.Any(problem => problem.Code == "not-json") && !path.EndsWith(".json", StringComparison.OrdinalIgnoreCase))
-                parsed = CanonicalJson.Parse(Yaml.ToJsonOnSameLines(text));
-            return parsed.Topology ?? throw Invalid(path, parsed.Problems);
+            {
+                text = Yaml.ToJsonOnSameLines(text);
+                parsed = CanonicalJson.Parse(text);
+            }
+
+            var written = parsed.Topology ?? throw Invalid(path, parsed.Problems);
+            return new(written, text, file.Stamp);
         }
         catch (FormatException e)
         {
