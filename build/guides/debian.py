@@ -15,6 +15,7 @@ from pathlib import Path
 
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "clusterportal-guides"
 MIRROR = "deb.debian.org"
+SUITES = {"12": "bookworm", "13": "trixie"}
 PACKAGES = "systemd systemd-sysv udev dbus kmod ifupdown iproute2 nftables procps iputils-ping netbase curl ca-certificates openssh-server"
 ISOLATED = "unshare --mount --uts --ipc --pid --fork --kill-child --mount-proc".split()
 # Root may log in from host to host, and apt's question is answered. The rest of the system has Debian's defaults.

@@ -60,13 +60,13 @@ class Lab:
     def ip(self, lines):
         run(*self.in_router("ip", "-batch", "-"), input="\n".join(lines), text=True)
 
-    def up(self, hosts, packages, agent, keep):
+    def up(self, hosts, suite, packages, agent, keep):
         self.down()
         self.share.mkdir(parents=True)
         self.offer(packages, agent)
         if any("rocky" in words for words in hosts.values()):
             self.offer_rpms(Path(packages), agent)
-        self.create(hosts | CLIENT, debian.system(), keep)
+        self.create(hosts | CLIENT, debian.system(suite), keep)
         for host in self.hosts.values():
             host.on()
         for host in self.hosts.values():
