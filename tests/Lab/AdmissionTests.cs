@@ -62,9 +62,9 @@ public sealed class AdmissionTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Under_the_default_scheduler_a_returning_server_starts_with_a_small_share()
+    public void Under_wrr_a_returning_server_starts_with_a_small_share()
     {
-        var service = Service(ForwardingMethod.Gate, "10.77.0.") with { Scheduler = "wlc", SlowStartSeconds = 3_600 };
+        var service = Service(ForwardingMethod.Gate, "10.77.0.") with { Scheduler = "wrr", SlowStartSeconds = 3_600 };
         _cluster.Begin(Cluster.Topology(service), "d1", "r1", "r2");
         AwaitOnlyFirstServer("d1");
         var open = Enumerable.Range(0, 20).Select(_ => _cluster.Client.Connect(Cluster.Vip, 80)!).ToList();
@@ -73,6 +73,41 @@ public sealed class AdmissionTests : IAsyncLifetime
         Wait.Until(() => _cluster["d1"].Row("web")!.Destinations.Count == 2, "r2 is back");
         Assert.Equal(2, _cluster.Client.Ask(Cluster.Vip, 80, 22).Count(server => server == "r2"));
         open.ForEach(conversation => conversation.Dispose());
+    }
+
+    /// <summary>Only a kernel with several processors ("lab -q") refuses clients while it changes a scheduler.</summary>
+    [Fact]
+    public void A_slow_start_keeps_the_scheduler_and_refuses_no_client()
+    {
+        var service = Cluster.Service(Cluster.Real(1), Cluster.Real(2)) with { Scheduler = "wlc", SlowStartSeconds = 3_600 };
+        var withoutSecond = service with { RealServers = [Cluster.Real(1), Cluster.Real(2) with { Weight = 0 }] };
+        _cluster.Network["r2"].Serve(80);
+        _cluster.Begin(Cluster.Topology(service), "d1", "r1", "r2");
+        Wait.Until(() => _cluster.Client.Ask(Cluster.Vip, 80, 1) is ["r1"], "r1 serves");
+        Wait.Until(() => _cluster.Client.Ask(Cluster.Vip, 80, 1) is ["r2"], "r2 serves");
+        var answers = new List<string>();
+        var schedulers = new HashSet<string>(StringComparer.Ordinal);
+
+        for (var round = 0; round < 4; round++)
+        {
+            ChangeUnderTraffic(withoutSecond, serving: 1);
+            ChangeUnderTraffic(service, serving: 2);
+        }
+
+        Assert.DoesNotContain("nobody", answers);
+        Assert.Equal("wlc", Assert.Single(schedulers));
+
+        void ChangeUnderTraffic(VirtualService changed, int serving)
+        {
+            _cluster["d1"].Director.Follow(Cluster.Topology(changed));
+            Wait.Until(() =>
+            {
+                answers.AddRange(_cluster.Client.Ask(Cluster.Vip, 80, 20));
+                var entry = _cluster.Network["d1"].Kernel.Ipvs.Read().Table.Services.Single(one => one.Service.Key.Port == 80);
+                schedulers.Add(entry.Service.Scheduler);
+                return entry.Destinations.Count(server => server.Weight > 0) == serving;
+            }, $"{serving} servers get clients");
+        }
     }
 
     private static VirtualService Service(ForwardingMethod method, string network) =>

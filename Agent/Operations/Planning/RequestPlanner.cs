@@ -93,7 +93,7 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
             Problems =
             [
                 .. Standing.Mark(problems, situation.Newest), .. removal.Warnings, .. timing is null ? [] : TimingNotes.TooTight(timing),
-                .. TargetReview.Warnings(view, outlook),
+                .. TargetReview.Warnings(view, outlook), .. SchedulerChanges.Warnings(before, after),
             ],
             Impacts = outlook.Impacts,
             LatentImpacts = outlook.Latent,

@@ -39,10 +39,13 @@ internal static class FieldEffects
             new("fallback", use => use.Service is { Fallback: not null, Check.Type: CheckType.Off },
                 _ => $"The fallback is not used while the service's check is off. Remove it, or choose another type of check."),
             new("slowStartSeconds", use => use.Service.SlowStartSeconds > 0 && !HasSlowStart(use.Service.Scheduler),
-                use => $"slowStartSeconds has no effect with the scheduler {use.Service.Scheduler}. Remove it, or use wlc or wrr."),
-            new("slowStartSeconds", use => use.Service is { SlowStartSeconds: > 0, Scheduler: "sh" or "mh" } && HasWeightOne(use.Service),
+                use => $"slowStartSeconds has no effect with the scheduler {use.Service.Scheduler}. Remove it, or use wrr."),
+            new("slowStartSeconds", use => use.Service is { SlowStartSeconds: > 0, Scheduler: "wlc" or "nq" },
+                use => $"The scheduler {use.Service.Scheduler} prefers a server without connections at any weight, "
+                    + $"so slow start cannot limit its share of the new ones. Use wrr."),
+            new("slowStartSeconds", use => use.Service is { SlowStartSeconds: > 0, Scheduler: "sh" or "mh" } && HasSmallWeight(use.Service),
                 use => $"With the scheduler {use.Service.Scheduler}, slow start raises a server's weight from 1, "
-                    + $"so it has no effect on a server with weight 1. Use weights such as 100."),
+                    + $"so it has few steps with a weight below 10, and no effect with weight 1. Use weights such as 100."),
             new("clientCheck", use => use is { Service.ClientCheck: not null, Holder.ClientCheck.Type: CheckType.Off },
                 use => $"The group {use.Holder!.Name} has turned its client tests off, so this check does not run."),
         ]);
@@ -140,10 +143,11 @@ internal static class FieldEffects
     private static bool IsUnread(string flag, string scheduler) =>
         flag is "flag-3" || (flag is "flag-1" or "flag-2" && scheduler is not ("sh" or "mh"));
 
-    private static bool HasSlowStart(string scheduler) => scheduler is "rr" or "wrr" or "lc" or "wlc" or "sed" or "nq" or "sh" or "mh";
+    private static bool HasSlowStart(string scheduler) => scheduler is "wrr" or "wlc" or "sed" or "nq" or "sh" or "mh";
 
-    private static bool HasWeightOne(VirtualService service) =>
-        service.RealServers.Any(server => server.Weight == 1 && (server.Check ?? service.Check).DynamicWeight is not true);
+    /// <summary>A slow start has ten steps, and the agent cannot multiply the weights of a hash to make room for them.</summary>
+    private static bool HasSmallWeight(VirtualService service) =>
+        service.RealServers.Any(server => server.Weight is > 0 and < 10 && (server.Check ?? service.Check).DynamicWeight is not true);
 
     private static FieldEffect<DirectorUse> NeedsService(string field, Func<DirectorResource, bool> isSet) => new(field,
         use => isSet(use.Director) && !use.HoldsService,

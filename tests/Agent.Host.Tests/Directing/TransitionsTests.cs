@@ -59,23 +59,25 @@ public sealed class TransitionsTests
     }
 
     [Theory]
-    [InlineData("wlc", 1, 1, "wrr", 5, 10)]
-    [InlineData("wlc", 2, 30, "wrr", 10, 300)]
-    [InlineData("sed", 100, 50, "wrr", 50, 50)]
-    [InlineData("lc", 100, 7, "wrr", 5, 10)]
-    [InlineData("rr", 1, 1, "wrr", 5, 10)]
-    [InlineData("mh", 100, 100, "mh", 50, 100)]
-    public void Half_way_through_its_slow_start_a_server_gets_half_its_share(
-        string scheduler, int weight, int otherWeight, string meanwhile, uint half, uint other)
+    [InlineData("wrr", 1, 1, 5, 10)]
+    [InlineData("wlc", 2, 30, 10, 300)]
+    [InlineData("sed", 100, 50, 50, 50)]
+    [InlineData("nq", 1, 1, 5, 10)]
+    [InlineData("lc", 100, 7, 50, 7)]
+    [InlineData("rr", 1, 1, 1, 1)]
+    [InlineData("sh", 4, 4, 2, 4)]
+    [InlineData("mh", 100, 100, 50, 100)]
+    public void A_slow_start_changes_only_weights(string scheduler, int weight, int otherWeight, uint half, uint other)
     {
         var service = Service(drain: false) with { SlowStartSeconds = 10, Scheduler = scheduler };
         var servers = service.RealServers;
         service = service with { RealServers = [servers[0] with { Weight = weight }, servers[1] with { Weight = otherWeight }] };
         Step(service, failed: true);
+        var settings = _table!.Service;
         Assert.Equal([half, other], Step(service, seconds: 5));
-        Assert.Equal(meanwhile, _table!.Service.Scheduler);
+        Assert.Equal(settings, _table.Service);
         Assert.Equal([(uint)weight, (uint)otherWeight], Step(service, seconds: 5));
-        Assert.Equal(scheduler, _table.Service.Scheduler);
+        Assert.Equal(settings, _table.Service);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using ClusterPortal.Server.Tests.Trials;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Planning;
@@ -32,6 +33,34 @@ public sealed class PlanTests(PortalFixture portal)
         var without = await PlanAsync(_topology with { Groups = [], VirtualServices = [] });
         Assert.Equal(("vip", "lb1", null, "removed"), (without.Moves[0].Group, without.Moves[0].From, without.Moves[0].To, without.Moves[0].Reason));
         Assert.Contains(without.Nodes.Single(n => n.Node == "lb1").Steps, s => s.Command == "ip address del 192.0.2.100/24");
+    }
+
+    [Fact]
+    public async Task Another_scheduler_gets_a_warning_and_needs_no_allowance()
+    {
+        await portal.CreateAsync(_topology);
+        await using var lb1 = await PlayedAgent.StartAsync(portal, _topology, "lb1", "lb1");
+        await using var lb2 = await PlayedAgent.StartAsync(portal, _topology, "lb2", "lb1");
+        await portal.UntilAsync(_topology.Name, s => s.Nodes.Count(n => n.Report is not null) == 2);
+        var http = _topology.VirtualServices[0];
+        var changed = http with { Scheduler = "nq", SlowStartSeconds = 30 };
+
+        var warning = Assert.Single(await WarningsAsync(changed));
+        Assert.Equal(("/virtualServices/0/scheduler", "warning"), (warning.Pointer, warning.Severity));
+        Assert.Single(await WarningsAsync(changed with { Name = "renamed" }));
+        Assert.Empty(await WarningsAsync(changed with { Protocol = IpvsProtocol.Udp }));
+        Assert.Empty(await WarningsAsync(changed with { Scheduler = http.Scheduler }));
+
+        using var admin = portal.Admin();
+        using var stored = await admin.GetAsync($"/api/v1/clusters/{_topology.Name}/topology");
+        admin.DefaultRequestHeaders.IfMatch.Add(stored.Headers.ETag!);
+        using var saved = await admin.PutAsync($"/api/v1/clusters/{_topology.Name}/topology?allow=none", PortalFixture.Json(With(changed)));
+        Assert.True(saved.IsSuccessStatusCode, await saved.Content.ReadAsStringAsync());
+
+        ClusterTopology With(VirtualService service) => _topology with { VirtualServices = [service] };
+
+        async Task<IEnumerable<ValidationProblem>> WarningsAsync(VirtualService service) =>
+            (await PlanAsync(With(service))).Problems.Where(problem => problem.Code == "scheduler-change");
     }
 
     [Fact]

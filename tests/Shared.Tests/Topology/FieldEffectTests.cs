@@ -61,13 +61,28 @@ public class FieldEffectTests
         Assert.Empty(SchedulersThatWarn(Weighted(100, 100, 0), "/weight"));
     }
 
-    [Fact]
-    public void Slow_start_gets_a_warning_where_it_cannot_slow_a_server_down()
+    [Theory]
+    [InlineData(100, "wrr sh sed mh")]
+    [InlineData(10, "wrr sh sed mh")]
+    [InlineData(9, "wrr sed")]
+    [InlineData(1, "wrr sed")]
+    public void Slow_start_gets_a_warning_unless_weights_can_slow_a_server_down(int weight, string suitable)
     {
-        Assert.Equal(["lblc", "lblcr", "dh", "fo", "ovf"],
-            SchedulersThatWarn(Weighted(100, 100) with { SlowStartSeconds = 30 }, "/slowStartSeconds"));
-        Assert.Equal(["lblc", "lblcr", "dh", "sh", "fo", "ovf", "mh"],
-            SchedulersThatWarn(Weighted(1, 1) with { SlowStartSeconds = 30 }, "/slowStartSeconds"));
+        var warned = SchedulersThatWarn(Weighted(100, weight, 0) with { SlowStartSeconds = 30 }, "/slowStartSeconds");
+
+        Assert.Equal(suitable.Split(' '), IpvsSchedulers.Names.Except(warned, StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("rr", "Remove it, or use wrr.")]
+    [InlineData("wlc", "Use wrr.")]
+    [InlineData("mh", "Use weights such as 100.")]
+    public void A_slow_start_that_cannot_work_is_accepted_with_advice(string scheduler, string advice)
+    {
+        var topology = With(Weighted(1, 1) with { Scheduler = scheduler, SlowStartSeconds = 30 });
+
+        Assert.False(TopologyRules.Forbid(TopologyRules.Check(topology)));
+        Assert.EndsWith(advice, Assert.Single(Warnings(topology)).Message, StringComparison.Ordinal);
     }
 
     [Theory]
