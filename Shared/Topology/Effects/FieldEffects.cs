@@ -43,7 +43,8 @@ internal static class FieldEffects
             new("slowStartSeconds", use => use.Service is { SlowStartSeconds: > 0, Scheduler: "wlc" or "nq" },
                 use => $"The scheduler {use.Service.Scheduler} prefers a server without connections at any weight, "
                     + $"so slow start cannot limit its share of the new ones. Use wrr."),
-            new("slowStartSeconds", use => use.Service is { SlowStartSeconds: > 0, Scheduler: "sh" or "mh" } && HasSmallWeight(use.Service),
+            new("slowStartSeconds",
+                use => use.Service is { SlowStartSeconds: > 0, Scheduler: "sh" or "mh" } && HasSmallWeight(use.Service),
                 use => $"With the scheduler {use.Service.Scheduler}, slow start raises a server's weight from 1, "
                     + $"so it has few steps with a weight below 10, and no effect with weight 1. Use weights such as 100."),
             new("clientCheck", use => use is { Service.ClientCheck: not null, Holder.ClientCheck.Type: CheckType.Off },

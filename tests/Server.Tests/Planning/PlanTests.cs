@@ -54,7 +54,8 @@ public sealed class PlanTests(PortalFixture portal)
         using var admin = portal.Admin();
         using var stored = await admin.GetAsync($"/api/v1/clusters/{_topology.Name}/topology");
         admin.DefaultRequestHeaders.IfMatch.Add(stored.Headers.ETag!);
-        using var saved = await admin.PutAsync($"/api/v1/clusters/{_topology.Name}/topology?allow=none", PortalFixture.Json(With(changed)));
+        using var saved = await admin.PutAsync(
+            $"/api/v1/clusters/{_topology.Name}/topology?allow=none", PortalFixture.Json(With(changed)));
         Assert.True(saved.IsSuccessStatusCode, await saved.Content.ReadAsStringAsync());
 
         ClusterTopology With(VirtualService service) => _topology with { VirtualServices = [service] };
