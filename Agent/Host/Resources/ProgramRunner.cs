@@ -114,7 +114,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             Confirm(resource); // a stop before the daemon has written its PID file would leave it running
             var (began, ran) = (LeaseClock.Now, _reports.GetValueOrDefault(resource.Name)?.State == GroupState.Started);
             Say(group, resource, GroupState.Stopping);
-            var refusal = Release(resource, control => ran ? control.StopHealthy(_end.Token) : control.Stop(_end.Token));
+            var refusal = Release(resource, control => control.Stop(_end.Token));
             if (refusal is null && ran)
                 Times.Stopped(group, resource.Name, LeaseClock.Now - began);
             if (refusal is null)

@@ -7,31 +7,16 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources;
 
-/// <summary>
-/// One resource within its own times. What counts is not what a start or stop answers, but what the resource's kind says afterwards.
-/// The exception is <see cref="StopHealthy"/>.
-/// </summary>
+/// <summary>One resource within its own times. What counts is not what a start or stop answers, but what the resource's kind says afterwards.</summary>
 /// <param name="history">Shared by all controls of one agent.</param>
 internal sealed class ResourceControl(Resource resource, IResourceKind kind, ResourceHistory? history = null)
 {
-    /// <summary>Those of resource-agents. Their files may be on NFS, where no unmount would keep a second copy from writing.</summary>
-    private static readonly string[] DatabaseAgents =
-        ["db2", "galera", "ids", "mariadb", "mysql", "oraasm", "oracle", "pgsql", "redis", "SAPDatabase", "slapd", "sybaseASE"];
-
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
 
     private readonly ResourceHistory _history = history ?? new ResourceHistory();
     private readonly HungStart _hungStart = new(resource);
     private readonly TimeSpan _stopTimeout = TimeSpan.FromMilliseconds(resource.StopTimeoutMs);
-
-    /// <summary>
-    /// The OCF API lets a stop succeed only when the resource has stopped. If an agent errs, the next probe finds the copy: too late for
-    /// data, and never for a clone or a resource that is not monitored.
-    /// </summary>
-    private bool HasCredibleStop => resource is OcfResource { Promotable: not true, OnEveryMember: false, MonitorIntervalMs: > 0 } ocf
-        && !resource.Has(ResourceTraits.HoldsData) && !DatabaseAgents.Contains(ocf.Type, StringComparer.Ordinal)
-        && !_history.HasLeftCopy(resource.Name);
 
     /// <summary>Null when it runs, or why not.</summary>
     public Sentence? Start(CancellationToken cancellation = default)
@@ -54,26 +39,13 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     }
 
     /// <summary>Null when it is stopped for certain. Until its time is over a stop that failed is tried again.</summary>
-    public Sentence? Stop(CancellationToken cancellation) => Stop(trusts: false, cancellation);
-
-    /// <summary>Stops a resource that was running well, as in a move. No status call follows a credible stop.</summary>
-    public Sentence? StopHealthy(CancellationToken cancellation) => Stop(HasCredibleStop, cancellation);
-
-    /// <param name="trusts">A success at the first attempt needs no status call.</param>
-    private Sentence? Stop(bool trusts, CancellationToken cancellation)
+    public Sentence? Stop(CancellationToken cancellation)
     {
         for (var until = LeaseClock.Now + _stopTimeout; ; cancellation.WaitHandle.WaitOne(Pause))
         {
             var left = until - LeaseClock.Now;
             var hung = _hungStart.Word(); // it may complete during the stop, which then has to run again
             var refusal = kind.Stop(left > Pause ? left : Pause, cancellation).Failure;
-            trusts &= refusal is null && hung is null;
-            if (trusts)
-            {
-                _history.Saw(resource, stopped: true); // or a move back would begin with a status call
-                return Stopped();
-            }
-
             var word = hung ?? Ask(TimeSpan.Zero, cancellation);
             if (Proves(word, refusal))
                 return Stopped();
@@ -82,10 +54,7 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         }
     }
 
-    /// <summary>
-    /// As <see cref="Stop(CancellationToken)"/>, of what may not run at all. A command's stop is run in any case:
-    /// its monitor may know no more than that it is not well.
-    /// </summary>
+    /// <summary>As <see cref="Stop"/>, of what may not run at all. A command's stop is run in any case: its monitor may know no more than that it is not well.</summary>
     /// <param name="ran">It answered, and did not say that it was stopped.</param>
     public Sentence? Clear(out bool ran, CancellationToken cancellation)
     {
@@ -95,13 +64,8 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     }
 
     /// <summary>Where its group does not run. A status that fails shows no copy, and must not make a later stop doubtful.</summary>
-    public bool HasCopy(CancellationToken cancellation)
-    {
-        var isFound = Ask(TimeSpan.Zero, cancellation) is { Condition: ResourceCondition.Running } or { InUse: true };
-        if (isFound)
-            _history.FoundCopy(resource.Name);
-        return isFound;
-    }
+    public bool HasCopy(CancellationToken cancellation) =>
+        Ask(TimeSpan.Zero, cancellation) is { Condition: ResourceCondition.Running } or { InUse: true };
 
     /// <summary>As <see cref="Start"/>, of what a probe has found. A start program might launch a second daemon.</summary>
     public Sentence? Adopt(CancellationToken cancellation) =>
@@ -126,7 +90,7 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         var hung = _hungStart.Word();
         var word = kind.Ask(TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), interval, cancellation);
         if (!cancellation.IsCancellationRequested)
-            _history.Saw(resource, stopped: word is { Condition: ResourceCondition.Stopped });
+            _history.Saw(resource, word);
         return word is { Condition: ResourceCondition.Running } ? word : hung ?? word;
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Kinds;
@@ -13,12 +14,6 @@ internal sealed class ResourceHistory
 {
     private readonly ConcurrentDictionary<string, bool> _mayRun = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (Resource Declared, Instant At)> _seenStopped = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, bool> _leftCopies = new(StringComparer.Ordinal);
-
-    /// <summary>A probe has found it running where it should not, so its stop may lie. That counts until the agent restarts.</summary>
-    public void FoundCopy(string resource) => _leftCopies[resource] = true;
-
-    public bool HasLeftCopy(string resource) => _leftCopies.ContainsKey(resource);
 
     public bool NeverRan(string resource) => _mayRun.TryGetValue(resource, out var mayRun) && !mayRun;
 
@@ -29,9 +24,10 @@ internal sealed class ResourceHistory
 
     public void Stopped(string resource) => _mayRun.TryRemove(resource, out _);
 
-    public void Saw(Resource resource, bool stopped) => _seenStopped[resource.Name] = (resource, stopped ? LeaseClock.Now : Instant.Past);
+    public void Saw(Resource resource, ResourceWord? word) =>
+        _seenStopped[resource.Name] = (resource, word is { Condition: ResourceCondition.Stopped } ? LeaseClock.Now : Instant.Past);
 
-    /// <summary>Its last status or stop said "stopped", and is as recent as a standby's probes keep it. True once for each.</summary>
+    /// <summary>Its last status said "stopped", and is as recent as a standby's probes keep it. True once for each status.</summary>
     public bool TakeStopped(Resource resource) => _seenStopped.TryRemove(resource.Name, out var seen)
         && ReferenceEquals(seen.Declared, resource)
         && LeaseClock.Now < seen.At + TimeSpan.FromMilliseconds(2L * resource.MonitorIntervalMs);

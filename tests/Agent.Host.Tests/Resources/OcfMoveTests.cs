@@ -13,24 +13,14 @@ public sealed class OcfMoveTests : IDisposable
     private readonly SeparateHosts _hosts = new(3);
 
     [RootFact]
-    public void A_move_takes_six_calls()
+    public void A_move_verifies_each_stop()
     {
         Start();
         _hosts.Until(() => Calls(2).Contains("monitor z"), "the standby does not probe");
         _hosts.Order(1, "standby");
         WaitForGroup(2);
-        Assert.Contains("stop z, stop y, stop x", Calls(1), StringComparison.Ordinal);
+        Assert.Contains("stop z, monitor z, stop y, monitor y, stop x, monitor x", Calls(1), StringComparison.Ordinal);
         Assert.Contains("start x, start y, start z", Calls(2), StringComparison.Ordinal);
-    }
-
-    /// <summary>If the probe comes before the start on the standby, it also prevents that start.</summary>
-    [RootFact]
-    public void A_probe_finds_what_a_false_stop_has_left()
-    {
-        Start();
-        File.WriteAllText(_hosts.Own(1, "y.stays"), "");
-        _hosts.Order(1, "standby");
-        _hosts.Until(() => _hosts.Events(1, EventKind.CopyFound).Count > 0, "the copy is not reported");
     }
 
     [RootFact]
@@ -60,7 +50,7 @@ public sealed class OcfMoveTests : IDisposable
             test $1 = meta-data || test "$OCF_RESKEY_CRM_meta_interval" != 0 || echo $1 $name >>calls
             case $1 in
               start) touch $name;;
-              stop) test -e $name.stays || rm -f $name;;
+              stop) rm -f $name;;
               monitor) test -e $name || exit 7;;
             esac
             """);

@@ -5,9 +5,9 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;
 
-/// <summary>Which stops of an OCF agent are followed by a status call.</summary>
+/// <summary>Each stop of an OCF agent is followed by a status call.</summary>
 [Trait("Needs", "/run")]
-public sealed class QuickStopTests : IDisposable
+public sealed class OcfStopTests : IDisposable
 {
     private const string Honest = "test $1 != monitor || grep -q start $0.calls || exit 7";
 
@@ -20,42 +20,26 @@ public sealed class QuickStopTests : IDisposable
     private string Calls => string.Join(' ', File.ReadLines(_script + ".calls"));
 
     [Fact]
-    public void A_move_away_and_back_takes_one_call_each()
+    public void The_status_after_a_stop_also_serves_the_next_start()
     {
         var control = Control(Thing, Honest);
-        Assert.Null(control.StopHealthy(CancellationToken.None));
+        Assert.Null(control.Stop(CancellationToken.None));
         Assert.Null(control.Launch());
-        Assert.Equal("stop start", Calls);
-    }
-
-    [Theory]
-    [InlineData("Filesystem", 10_000, false)]
-    [InlineData("LVM-activate", 10_000, false)]
-    [InlineData("VirtualDomain", 10_000, false)]
-    [InlineData("mysql", 10_000, false)]
-    [InlineData("Thing", 0, false)]
-    [InlineData("Thing", 10_000, true)]
-    public void A_false_stop_is_refused_where_no_probe_would_find_it_in_time(string type, int intervalMs, bool clone)
-    {
-        var resource = Thing with { Type = type, MonitorIntervalMs = intervalMs, OnEveryMember = clone, StopTimeoutMs = 1_000 };
-        Assert.NotNull(Control(resource, "exit 0").StopHealthy(CancellationToken.None));
-        Assert.EndsWith("monitor", Calls, StringComparison.Ordinal);
+        Assert.Equal("stop monitor start", Calls);
     }
 
     [Fact]
-    public void Once_a_probe_has_found_a_copy_no_stop_is_trusted()
+    public void A_false_stop_is_refused()
     {
-        var control = Control(Thing with { StopTimeoutMs = 1_000 }, "exit 0");
-        Assert.True(control.HasCopy(CancellationToken.None));
-        Assert.Null(control.Adopt(CancellationToken.None));
-        Assert.NotNull(control.StopHealthy(CancellationToken.None));
+        Assert.NotNull(Control(Thing with { StopTimeoutMs = 1_000 }, "exit 0").Stop(CancellationToken.None));
+        Assert.EndsWith("monitor", Calls, StringComparison.Ordinal);
     }
 
     [Fact]
     public void After_a_failed_stop_only_the_status_counts()
     {
         var control = Control(Thing with { StopTimeoutMs = 600_000 }, "case $(wc -l <$0.calls) in 1) exit 1;; 6) exit 7;; esac");
-        Assert.Null(control.StopHealthy(CancellationToken.None));
+        Assert.Null(control.Stop(CancellationToken.None));
         Assert.Equal("stop monitor stop monitor stop monitor", Calls);
     }
 
