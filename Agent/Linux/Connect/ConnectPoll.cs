@@ -38,6 +38,9 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
     /// <value>Connections end with a reset, so that a request that was given up is not sent again.</value>
     public bool Resets { get; init; }
 
+    /// <value>Takes an exchange that has connected and sent its request, and its deadline. Returns the deadline for the response.</value>
+    public Func<T, long, long> OnSent { get; init; } = static (_, deadline) => deadline;
+
     public bool IsFull => Count == _connects.Length - 1;
 
     /// <summary>Begins to connect; there must be room.</summary>
@@ -151,7 +154,11 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
                 return LastFailure();
             _connects[at].Sent += count;
             if (count == unsent.Length)
+            {
                 _entries[at].Asked = PollEntry.In;
+                _connects[at].Deadline = OnSent(_connects[at].Who, _connects[at].Deadline);
+            }
+
             return null;
         }
     }

@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Host.Tests.Probing;
 
 public sealed class GapWatchTests
 {
-    private readonly GapWatch _watch = new();
+    private readonly GapWatch _watch = new(TimeSpan.FromMilliseconds(100));
 
     [Fact]
     public void A_gap_lasts_from_sending_the_last_answered_request_to_the_next_answer()
@@ -34,6 +34,55 @@ public sealed class GapWatchTests
 
         Assert.False(_watch.OnLost(At(40)));
         Assert.Equal(1, _watch.Lost);
+    }
+
+    [Fact]
+    public void One_lost_connect_to_a_slow_page_is_no_gap()
+    {
+        _watch.OnAnswered(At(0), At(2_000), "a");
+        _watch.OnConnected(At(2_020));
+
+        Assert.False(_watch.OnLost(At(2_000)));
+    }
+
+    [Fact]
+    public void A_server_that_accepts_and_never_answers_has_a_gap()
+    {
+        _watch.OnAnswered(At(0), At(1), "a");
+        _watch.OnConnected(At(5_000));
+
+        Assert.True(_watch.OnLost(At(20), hasConnected: true));
+    }
+
+    [Fact]
+    public void A_slow_answer_from_before_a_gap_neither_ends_nor_lengthens_it()
+    {
+        _watch.OnAnswered(At(0), At(2_000), "a");
+        Assert.True(_watch.OnLost(At(2_000)));
+
+        Assert.Null(_watch.OnAnswered(At(1_980), At(3_980), "a"));
+        Assert.Equal(new ClientGap(TimeSpan.FromMilliseconds(620), "b"), _watch.OnAnswered(At(2_500), At(4_500), "b"));
+    }
+
+    [Fact]
+    public void Overtaken_requests_are_one_gap_once_they_are_lost()
+    {
+        _watch.OnAnswered(At(0), At(1), "a");
+        Assert.Null(_watch.OnAnswered(At(2_000), At(2_001), "b"));
+
+        Assert.True(_watch.TryTakePastGap(At(20), out var gap));
+        Assert.Equal(new ClientGap(TimeSpan.FromMilliseconds(2_001), "b"), gap);
+        Assert.False(_watch.TryTakePastGap(At(40), out _));
+    }
+
+    [Fact]
+    public void Overtaken_requests_are_no_gap_once_one_is_answered()
+    {
+        _watch.OnAnswered(At(0), At(1), "a");
+        _watch.OnAnswered(At(2_000), At(2_001), "a");
+
+        Assert.Null(_watch.OnAnswered(At(20), At(2_002), "a"));
+        Assert.False(_watch.TryTakePastGap(At(40), out _));
     }
 
     [Theory]

@@ -16,16 +16,20 @@ namespace ClusterPortal.Agent.Host.Health.Probing;
 /// </summary>
 public sealed class ClientProbe : IDisposable
 {
-    private const int MostOutstanding = 50;
+    /// <summary>With an interval of 10 ms or more, the probe goes on asking while a server that hangs holds every request.</summary>
+    private const int MostOutstanding = 512;
 
     private static readonly TimeSpan ShortestPatience = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A health check's default timeout.</summary>
+    private static readonly TimeSpan SlowestAnswer = TimeSpan.FromSeconds(5);
 
     private readonly Uri _target;
     private readonly TimeSpan _interval;
     private readonly EventLog _events;
     private readonly IPEndPoint _endpoint;
     private readonly byte[] _request;
-    private readonly ConnectPoll<HttpProbe> _requests = new(MostOutstanding) { Resets = true };
+    private readonly ConnectPoll<HttpProbe> _requests;
     private readonly FailedShare _share = new();
     private readonly Thread _thread;
     private volatile bool _ending;
@@ -42,14 +46,19 @@ public sealed class ClientProbe : IDisposable
         _events = events;
         _endpoint = new IPEndPoint(address, target.Port);
         _request = Encoding.ASCII.GetBytes($"GET {target.PathAndQuery} HTTP/1.0\r\nHost: {target.Authority}\r\nUser-Agent: clusterportal-probe\r\n\r\n");
+        _requests = new(MostOutstanding) { Resets = true, OnSent = (probe, _) => AwaitAnswer(probe).Ticks };
+        Watch = new(ConnectPatience);
         _thread = new Thread(Run) { Name = "probe", IsBackground = true };
     }
 
     public Uri Target => _target;
 
-    public GapWatch Watch { get; } = new();
+    public GapWatch Watch { get; }
 
-    private TimeSpan Patience => _interval * 3 > ShortestPatience ? _interval * 3 : ShortestPatience;
+    /// <summary>Short, because a kernel accepts a connection at once, however slow its server is.</summary>
+    private TimeSpan ConnectPatience => _interval * 3 > ShortestPatience ? _interval * 3 : ShortestPatience;
+
+    private TimeSpan AnswerPatience => ConnectPatience > SlowestAnswer ? ConnectPatience : SlowestAnswer;
 
     public void Start() => _thread.Start();
 
@@ -72,7 +81,7 @@ public sealed class ClientProbe : IDisposable
             result = result with { MeasuresDowntime = true };
         if (_share.Read() is not { } percent)
             return result;
-        var detail = Sentence.Text($"{percent}% of its requests fail or take more than {(int)Patience.TotalMilliseconds} ms");
+        var detail = Sentence.Text($"{percent}% of its requests fail or take more than {(int)AnswerPatience.TotalMilliseconds} ms");
         return result with { State = ObservationState.Answered, Lossy = true, Detail = detail };
     }
 
@@ -95,30 +104,46 @@ public sealed class ClientProbe : IDisposable
 
     private void Send(Instant now)
     {
-        if (!_requests.IsFull && _requests.Begin(_endpoint, new(_request, now), (now + Patience).Ticks) is not null)
-            Lose(now);
+        var probe = new HttpProbe(_request, now);
+        if (!_requests.IsFull && _requests.Begin(_endpoint, probe, (now + ConnectPatience).Ticks) is not null)
+            Lose(probe);
+    }
+
+    /// <summary>Returns until when.</summary>
+    private Instant AwaitAnswer(HttpProbe probe)
+    {
+        probe.HasConnected = true;
+        Watch.OnConnected(probe.SentAt);
+        return probe.SentAt + AnswerPatience;
     }
 
     private void End(HttpProbe probe, int errno)
     {
         if (errno != 0 || probe.Server is not { } by)
         {
-            Lose(probe.SentAt);
+            Lose(probe);
             return;
         }
 
         _share.Note(probe.SentAt, failed: false);
         if (Watch.OnAnswered(probe.SentAt, LeaseClock.Now, by) is { } gap)
+            TellEnd(gap);
+    }
+
+    private void Lose(HttpProbe probe)
+    {
+        _share.Note(probe.SentAt, failed: true);
+        if (Watch.OnLost(probe.SentAt, probe.HasConnected))
+            TellStart();
+        if (Watch.TryTakePastGap(probe.SentAt, out var gap))
         {
-            _events.Emit(EventKind.ClientGapEnded, EventSeverity.Info, ("target", _target.ToString()),
-                ("gapMs", gap.Length.TotalMilliseconds.ToString("0.0", CultureInfo.InvariantCulture)), ("by", gap.By));
+            TellStart();
+            TellEnd(gap);
         }
     }
 
-    private void Lose(Instant sentAt)
-    {
-        _share.Note(sentAt, failed: true);
-        if (Watch.OnLost(sentAt))
-            _events.Emit(EventKind.ClientGapStarted, EventSeverity.Warning, ("target", _target.ToString()));
-    }
+    private void TellStart() => _events.Emit(EventKind.ClientGapStarted, EventSeverity.Warning, ("target", _target.ToString()));
+
+    private void TellEnd(ClientGap gap) => _events.Emit(EventKind.ClientGapEnded, EventSeverity.Info, ("target", _target.ToString()),
+        ("gapMs", gap.Length.TotalMilliseconds.ToString("0.0", CultureInfo.InvariantCulture)), ("by", gap.By));
 }

@@ -15,6 +15,8 @@ public sealed class HttpProbe(byte[] request, Instant sentAt) : IExchange
 
     public Instant SentAt => sentAt;
 
+    public bool HasConnected { get; set; }
+
     /// <value>Who has answered with a success; null: nobody has.</value>
     public string? Server => _answer.StartsWith("HTTP/1.", StringComparison.Ordinal) && _answer.Length > 8
         && _answer.AsSpan(8).TrimStart() is ['2', ..] ? AnsweredBy(_answer) : null;
