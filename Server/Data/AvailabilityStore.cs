@@ -74,6 +74,22 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         await excess.ExecuteNonQueryAsync(cancellationToken);
     }
 
+    /// <summary>Unlike <see cref="SaveAsync"/>, this can shorten and move an outage.</summary>
+    internal async Task CorrectAsync(AvailabilitySpan outage, CancellationToken cancellationToken)
+    {
+        await using var command = source.Command(
+            "UPDATE availability_spans SET started_at = $4, ended_at = $5, cause = $6 WHERE (cluster_id, subject, id) = ($1, $2, $3)",
+            outage.ClusterId, outage.Subject, outage.Id, outage.From, outage.To, CauseText(outage)!);
+        await command.ExecuteNonQueryAsync(cancellationToken);
+    }
+
+    internal async Task DeleteAsync(AvailabilitySpan span, CancellationToken cancellationToken)
+    {
+        await using var command = source.Command(
+            "DELETE FROM availability_spans WHERE (cluster_id, subject, id) = ($1, $2, $3)", span.ClusterId, span.Subject, span.Id);
+        await command.ExecuteNonQueryAsync(cancellationToken);
+    }
+
     /// <summary>The cause, with more members, which older portals ignore.</summary>
     private static string? CauseText(AvailabilitySpan span)
     {

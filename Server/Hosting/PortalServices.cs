@@ -140,6 +140,7 @@ public static class PortalServices
         services.AddSingleton<AvailabilityService>().AddSingleton<IncidentService>();
         services.AddHostedService<FirstStartRecorder>();
         services.AddHostedService<AvailabilityRecorder>();
+        services.AddHostedService<RestartRepair>();
     }
 
     private static void AddInstallation(IServiceCollection services)

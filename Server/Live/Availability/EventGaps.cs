@@ -54,6 +54,14 @@ internal sealed class EventGaps
         return starts.Count == 0 ? stored : [.. Of(starts, history, status).UnionBy(stored, span => (span.Subject, span.Id))];
     }
 
+    public static OutageCause CauseOf(FailoverStory story)
+    {
+        var said = story.From is null || story.From == story.To || story.Cause == Trouble.Shutdown
+            ? (Sentence)$"Group {story.Group} started again on {story.To}."
+            : $"Group {story.Group} moved from {story.From} to {story.To}.";
+        return new(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
+    }
+
     /// <summary>How far a node's clock is behind the portal's.</summary>
     private static TimeSpan Behind(ClusterStatus status, string name)
     {
@@ -101,11 +109,7 @@ internal sealed class EventGaps
         var ms = story.DowntimeMs ?? 0;
         if (story.Cause == OrderCause.FirstStart || Downtime.MayBeOnPurpose(story.Cause, story.From == story.To, ms))
             return [];
-        var said = story.From is null || story.From == story.To || story.Cause == Trouble.Shutdown
-            ? (Sentence)$"Group {group.Name} started again on {story.To}."
-            : $"Group {group.Name} moved from {story.From} to {story.To}.";
-        var cause = new OutageCause(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
-        return Spans(status, arrival.Started, arrival.GapEnded ?? arrival.Started, ms, cause,
+        return Spans(status, arrival.Started, arrival.GapEnded ?? arrival.Started, ms, CauseOf(story),
             [(SubjectKind.Group, group.Name), .. Services(topology, group).Select(service => (SubjectKind.Service, service.Name))])
             .Select(span => span with
             {

@@ -9,7 +9,7 @@ namespace ClusterPortal.Server.Live.Failovers;
 /// 0.3.0 and for what the coordinator cannot know.
 /// </summary>
 /// <param name="left">The event with which the group began to leave its owner.</param>
-internal sealed class Causes(Group group, Move move, Departure departure, ClusterEvent left, ClusterTopology topology)
+internal sealed class Causes(Group group, Move move, Departure departure, ClusterEvent left, Reboots reboots, ClusterTopology topology)
 {
     /// <summary>A command or failure that is older when the group leaves its node is not where that move began.</summary>
     private const long LongestLeadMicroseconds = 60_000_000;
@@ -75,7 +75,7 @@ internal sealed class Causes(Group group, Move move, Departure departure, Cluste
         if (departure.Stop is not { } stop || Named() is OrderCause.Topology or OrderCause.ResourceFailed)
             return null;
         var afterExit = departure.Events.SkipWhile(e => e.Id != stop.Id).SkipWhile(e => e.Node != move.From || !IsExit(e));
-        return afterExit.Any(e => e.Kind == EventKind.AgentStarted && e.Node == move.To) ? stop : null;
+        return afterExit.Any(e => reboots.Includes(e) && e.Node == move.To) ? stop : null;
 
         static bool IsExit(ClusterEvent e) =>
             e.Said("reason") == "agent-stopping" || (e.Kind == EventKind.AgentStopped && e.Said("reason") != "replaced");

@@ -10,22 +10,24 @@ internal sealed class Departure
     private readonly string? _owner;
     private readonly long _keepalive;
     private readonly long _deadtime;
+    private readonly Reboots _reboots;
 
     /// <summary>What the owner's agent said before it crashed or its machine rebooted.</summary>
     private readonly List<ClusterEvent> _ownWords;
 
-    public Departure(Group group, Move move, IReadOnlyList<ClusterEvent> history, ClusterTopology topology)
+    public Departure(Group group, Move move, IReadOnlyList<ClusterEvent> history, Reboots reboots, ClusterTopology topology)
     {
         _group = group.Name;
         _owner = move.From;
         _keepalive = topology.Timing.KeepaliveMs * 1_000L;
         _deadtime = topology.Timing.DeadtimeMs * 1_000L;
+        _reboots = reboots;
         Events = [.. history.Take(move.Floor..move.Begin)];
 
         // Half of a split pair may stop only while the other is starting.
         var end = move.To == _owner ? move.Begin : move.Started ?? move.Begin;
         var own = history.Take(move.Floor..end).Where(e => e.Node == _owner).ToList();
-        Reboot = Reboots.Among(own).FirstOrDefault();
+        Reboot = own.Find(reboots.Includes);
         _ownWords = [.. own.TakeWhile(e => e.Id != Reboot?.Id)];
 
         // In maintenance a group may outlast its lease.
@@ -95,7 +97,7 @@ internal sealed class Departure
     {
         if (Stop is not null || Silence is not null || Reboot is null)
             return false;
-        var rebooted = Reboots.Among(Events).Select(e => e.Node).ToHashSet(StringComparer.Ordinal);
+        var rebooted = Events.Where(_reboots.Includes).Select(e => e.Node).ToHashSet(StringComparer.Ordinal);
         return Events.Where(e => e.Order >= Reboot.Order && e.Kind == EventKind.ViewAccepted).All(e => rebooted.Contains(e.Node));
     }
 

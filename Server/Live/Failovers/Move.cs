@@ -12,11 +12,10 @@ namespace ClusterPortal.Server.Live.Failovers;
 internal sealed record Move(int Floor, int Begin, int? Started, string? From, string? To)
 {
     /// <summary>Every start of the group, oldest first, and one that may be to come.</summary>
-    public static IReadOnlyList<Move> Of(Group group, IReadOnlyList<ClusterEvent> history)
+    public static IReadOnlyList<Move> Of(Group group, IReadOnlyList<ClusterEvent> history, Reboots reboots)
     {
         // A new agent adopts running programs, but has to start VIPs again.
         var hasVips = group.Resources.Any(resource => resource is IpResource);
-        var reboots = Reboots.Among(hasVips ? history : []).Select(e => e.Id).ToHashSet();
         var moves = new List<Move>();
         var next = After(-1, owner: null);
         var hasStopped = false;
@@ -58,7 +57,7 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
 
         bool Matters(ClusterEvent e) => e.Kind switch
         {
-            EventKind.AgentStarted => reboots.Contains(e.Id),
+            EventKind.AgentStarted => hasVips && reboots.Includes(e),
             EventKind.OrderGiven or EventKind.GroupStarting or EventKind.GroupStarted or EventKind.GroupStopping
                 or EventKind.GroupRestarting or EventKind.GroupInterrupted or EventKind.GroupFailed => e.Said("group") == group.Name,
             _ => false,

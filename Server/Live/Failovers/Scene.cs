@@ -25,6 +25,8 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
 
     public required Presence Presence { get; init; }
 
+    public required Reboots Reboots { get; init; }
+
     public IReadOnlyList<string> Addresses { get; } = AddressesThen(Group, Move, History, End);
 
     /// <summary>From the first sign on.</summary>
@@ -48,17 +50,18 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
     /// <summary>The moves of a group, oldest first. A move exists once there is an order, a stop, a lost lease or a start.</summary>
     public static IEnumerable<Scene> Of(Group group, IReadOnlyList<ClusterEvent> history, Presence presence, ClusterTopology topology)
     {
-        var moves = Move.Of(group, history);
+        var reboots = new Reboots(history);
+        var moves = Move.Of(group, history, reboots);
         foreach (var (i, move) in moves.Index())
         {
-            var departure = new Departure(group, move, history, topology);
+            var departure = new Departure(group, move, history, reboots, topology);
             var left = departure.Proof ?? history.ElementAtOrDefault(move.Begin);
-            if (left is null || new Causes(group, move, departure, left, topology).Find() is not { } trouble)
+            if (left is null || new Causes(group, move, departure, left, reboots, topology).Find() is not { } trouble)
                 continue;
             if (MoveView.IsFault(trouble.Cause) && !departure.HasBegun)
                 continue;
             var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Count;
-            yield return new(group, move, trouble, history, end, topology) { Presence = presence, Departure = departure };
+            yield return new(group, move, trouble, history, end, topology) { Presence = presence, Departure = departure, Reboots = reboots };
         }
     }
 

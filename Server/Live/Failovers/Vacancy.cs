@@ -7,14 +7,9 @@ namespace ClusterPortal.Server.Live.Failovers;
 internal sealed class Vacancy
 {
     private readonly Scene _scene;
-    private readonly HashSet<long> _reboots;
     private readonly Dictionary<string, Copy> _copies = new(StringComparer.Ordinal);
 
-    private Vacancy(Scene scene)
-    {
-        _scene = scene;
-        _reboots = [.. Reboots.Among(scene.History).Select(e => e.Id)];
-    }
+    private Vacancy(Scene scene) => _scene = scene;
 
     private bool IsVacant => !_copies.Values.Any(copy => copy.MayServe);
 
@@ -54,7 +49,7 @@ internal sealed class Vacancy
         var e = _scene.History[at];
         if (e.Kind == EventKind.NodeFenced && e.Said("target") is { } fenced)
             On(fenced).MayServe = false;
-        else if (e.Kind == EventKind.AgentStarted && _reboots.Contains(e.Id))
+        else if (_scene.Reboots.Includes(e))
             _copies.GetValueOrDefault(e.Node)?.Reboot();
         else if (e.Kind == EventKind.GateOpened && On(e.Node).IsStarting && IsOwnVip(e))
             On(e.Node).OpenVip(completes: _scene.Group.Resources is [.., { EndsWithLease: true }]);
@@ -104,14 +99,14 @@ internal sealed class Vacancy
         {
             var words = _scene.History.Skip(copy.StartedAt).Where(e => e.Node == node);
             var isUnwatched = _scene.Topology.Nodes.Count == 2 && !HasGivenUp(takeover, node);
-            copy.MayServe = isUnwatched || words.TakeWhile(e => !_reboots.Contains(e.Id)).Any(e => e.Order > lately);
+            copy.MayServe = isUnwatched || words.TakeWhile(e => !_scene.Reboots.Includes(e)).Any(e => e.Order > lately);
         }
     }
 
     /// <summary>Half of a pair that boots behind a partition takes over without ever having heard the other.</summary>
     private bool HasGivenUp(ClusterEvent takeover, string peer) => _scene.History
         .LastOrDefault(e => e.Node == takeover.Node && e.Order <= takeover.Order
-            && (_reboots.Contains(e.Id) || e.Is(EventKind.NodeDead, "peer", peer)))?.Kind == EventKind.NodeDead;
+            && (_scene.Reboots.Includes(e) || e.Is(EventKind.NodeDead, "peer", peer)))?.Kind == EventKind.NodeDead;
 
     /// <summary>The group on one node.</summary>
     private sealed class Copy

@@ -70,13 +70,25 @@ internal sealed class WatchedHistory
             if (machine.Agent is not { } agent || _agents.GetValueOrDefault(machine.Name) == agent)
                 continue;
             _agents[machine.Name] = agent;
-            var replaced = new Dictionary<string, string>(StringComparer.Ordinal) { ["reason"] = "replaced" };
             if (agent.IsReplacement)
-                Store(machine.Name, EventKind.AgentStopped, replaced);
+                NoteReplacement(machine.Name);
             else
-                _begun.RemoveWhere(one => one.Node == machine.Name);
-            Store(machine.Name, EventKind.AgentStarted, new Dictionary<string, string>(StringComparer.Ordinal));
+                NoteBoot(machine.Name);
         }
+    }
+
+    /// <summary>As with real agents, the start has the earlier time and is stored later.</summary>
+    private void NoteReplacement(string node)
+    {
+        Store(node, EventKind.AgentStopped, new Dictionary<string, string>(StringComparer.Ordinal) { ["reason"] = "replaced" });
+        Store(node, EventKind.AgentStarted, new Dictionary<string, string>(StringComparer.Ordinal));
+        Events[^1] = Events[^1] with { Order = Events[^1].Order - 1 };
+    }
+
+    private void NoteBoot(string node)
+    {
+        _begun.RemoveWhere(one => one.Node == node);
+        Store(node, EventKind.AgentStarted, new Dictionary<string, string>(StringComparer.Ordinal));
     }
 
     private void Hear(string node, EmitEvent said)
