@@ -22,7 +22,8 @@ options:
   allow:
     description:
       - The worst effect that is accepted. An interruption is a restart or a move.
-      - Only C(stop) undoes changes that were made in other ways since this module last ran, such as a drain.
+      - Only C(stop) undoes edits that were made in other ways since this module last ran.
+      - Drains, maintenance and a node's time out of service are kept, unless the topology sets those fields.
     type: str
     choices: [none, interruption, stop]
     default: interruption
