@@ -7,7 +7,9 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources;
 
-/// <summary>One resource within its own times. What counts is not what a start or stop answers, but what the resource's kind says afterwards.</summary>
+/// <summary>
+/// One resource within its own times. What counts is not what a start or stop answers, but what the resource's kind says afterwards.
+/// </summary>
 /// <param name="history">Shared by all controls of one agent.</param>
 internal sealed class ResourceControl(Resource resource, IResourceKind kind, ResourceHistory? history = null)
 {
@@ -54,7 +56,10 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         }
     }
 
-    /// <summary>As <see cref="Stop"/>, of what may not run at all. A command's stop is run in any case: its monitor may know no more than that it is not well.</summary>
+    /// <summary>
+    /// As <see cref="Stop"/>, of what may not run at all. A command's stop is run in any case:
+    /// its monitor may know no more than that it is not well.
+    /// </summary>
     /// <param name="ran">It answered, and did not say that it was stopped.</param>
     public Sentence? Clear(out bool ran, CancellationToken cancellation)
     {

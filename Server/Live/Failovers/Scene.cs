@@ -61,7 +61,12 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
             if (MoveView.IsFault(trouble.Cause) && !departure.HasBegun)
                 continue;
             var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Count;
-            yield return new(group, move, trouble, history, end, topology) { Presence = presence, Departure = departure, Reboots = reboots };
+            yield return new(group, move, trouble, history, end, topology)
+            {
+                Presence = presence,
+                Departure = departure,
+                Reboots = reboots,
+            };
         }
     }
 

@@ -51,7 +51,7 @@ public sealed class RestartRepairTests(PortalFixture portal)
             Assert.Equal([OrderCause.NodeLost, OrderCause.Move], stories.Select(story => story.Cause));
             Assert.Equal([false, true], page.Incidents.Select(one => one.Planned));
             Assert.Equal(stories.Select(story => (long?)story.Id), page.Incidents.Select(one => one.FailoverId));
-            Assert.Equal(stories.Select(story => (long?)Math.Round(story.DowntimeMs!.Value)), page.Incidents.Select(one => one.DowntimeMs));
+            Assert.Equal(stories.Select(one => (long?)Math.Round(one.DowntimeMs!.Value)), page.Incidents.Select(one => one.DowntimeMs));
             Assert.InRange(await OutageMsAsync(upgraded), 4_000, 5_000);
         }
         finally

@@ -17,7 +17,8 @@ public sealed class RebootsTests
     public void An_agent_that_rejoins_after_a_disk_failure_inherits_nothing() =>
         Assert.Equal([1, 3], Among(Start(1, 0), Replaced(2, 10), Start(3, 11)));
 
-    private static IEnumerable<long> Among(params ClusterEvent[] history) => history.Where(new Reboots(history).Includes).Select(e => e.Id);
+    private static IEnumerable<long> Among(params ClusterEvent[] history) =>
+        history.Where(new Reboots(history).Includes).Select(e => e.Id);
 
     private static ClusterEvent Start(long id, long order) =>
         new(id, "c", "a", order, default, EventKind.AgentStarted, default, new Dictionary<string, string>(StringComparer.Ordinal));
