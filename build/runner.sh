@@ -36,7 +36,7 @@ run_project() {
   case ${suite:-} in
     soak | changed) limit=24h ;;
     selected) limit=24h; set -- --logger 'console;verbosity=detailed' "$@" ;; # with what the tests print
-    journey) ;;
+    journey | emulation) ;;
     *) set -- --blame-hang-timeout 10m --blame-hang-dump-type none "$@" ;; # names the test when none has ended for this long
   esac
   began=$(now)

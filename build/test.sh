@@ -229,6 +229,7 @@ compute_beside_lab() {
     # The tests start these programs hundreds of times, and the released ones start in a fraction of the time.
     export CLUSTERPORTAL_CLI=$release/cli-$host_arch/clusterportal
     export CLUSTERPORTAL_SERVER=$release/server-$host_arch/ClusterPortal.Server
+    if simulates_apart; then with_low_priority run_emulated; fi
   fi
   wait "$computed"
   wait "$in_lab"
@@ -239,7 +240,7 @@ with_low_priority() (
   "$@"
 )
 
-# Beside real agents, the portal's simulations would take the CPU time that heartbeats need.
+# Beside real agents, the portal's simulations and an emulated guest would take the CPU time that heartbeats need.
 simulates_apart() { [[ $suite =~ extended|all ]] || { [ "$suite" = changed ] && selection_mentions '"Work", "simulation"'; }; }
 
 run_computing() {
@@ -249,6 +250,12 @@ run_computing() {
     filter="$(filter_of Server.Tests)&Work=simulation"
     suite=simulations simulating_briefly run_project "$results" Server.Tests --filter "$filter"
   fi
+}
+
+run_emulated() {
+  local filter
+  filter="$(filter_of Journey.Tests)&Work=emulation"
+  suite=emulation run_project "$results" Journey.Tests --filter "$filter"
 }
 
 # It starts in a fraction of the time. Several agents that compile themselves would stall the lab's single processor.
@@ -336,6 +343,9 @@ run_lane() { # projects; it leaves out those that are not chosen
       Server.Tests)
         ! simulates_apart || filter+='&Work!=simulation'
         run_project "$results" "$project" --filter "$filter" -- xUnit.MaxParallelThreads=3 ;; # its tests often wait
+      Journey.Tests)
+        ! simulates_apart || filter+='&Work!=emulation'
+        run_project "$results" "$project" --filter "$filter" ;;
       *) run_project "$results" "$project" --filter "$filter" ;;
     esac
   done

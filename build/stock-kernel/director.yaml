@@ -1,5 +1,5 @@
 name: stock-kernel
-timing: { keepaliveMs: 1000, deadtimeMs: 10000, initdeadMs: 10000 } # an emulated processor stalls for seconds
+timing: { keepaliveMs: 1000, deadtimeMs: 30000, initdeadMs: 30000 } # an emulated processor stalls for seconds
 paths:
   - { name: lan, kind: unicast }
 nodes:
@@ -14,6 +14,7 @@ virtualServices:
     group: web
     address: 192.168.2.254
     port: 80
+    check: { type: connect, intervalMs: 30000, timeoutMs: 30000 }
     realServers:
       - { address: 192.168.2.252, port: 80 }
       - { address: 192.168.2.253, port: 80 }

@@ -5,6 +5,7 @@ namespace ClusterPortal.Journey.Tests;
 /// <summary>
 /// The README's commands in a guest with Debian's own kernel, which loads ip_vs for any user but lets only root use it.
 /// </summary>
+[Trait("Work", "emulation")]
 public sealed class StockKernelTests(ITestOutputHelper output)
 {
     private static readonly string Scripts = Repository.PathOf("build/stock-kernel");
