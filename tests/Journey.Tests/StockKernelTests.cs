@@ -34,7 +34,7 @@ public sealed class StockKernelTests(ITestOutputHelper output)
         var screen = RunInGuest(user, "demo");
 
         Assert.Contains("lvs-master spreads 60 of 60 requests over lvs-backup lvs-master web1 web2", screen, StringComparison.Ordinal);
-        Assert.Contains("At the start: \"failovers\":[]", screen, StringComparison.Ordinal);
+        Assert.Contains("Moves at the start: [to:lvs-master,cause:start]", screen, StringComparison.Ordinal);
         Assert.Contains($"Tables: \"kind\":\"{table}\"", screen, StringComparison.Ordinal);
         Assert.Contains("lvs-backup spreads 60 of 60 requests over lvs-backup web1 web2", screen, StringComparison.Ordinal);
     }
