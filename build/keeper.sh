@@ -17,25 +17,25 @@ keeper() {
   done <>"$runtime/control"
 }
 
-# lvs-master gets a head start. A cluster that formed before it had reached the gateway would start on lvs-backup, and then fail back.
+# The agent of lvs-master gets a head start, and finds the gateway and the web servers ready.
+# A cluster that formed before that agent had reached the gateway would start on lvs-backup, and then fail back.
 start_hosts() {
   local host
-  start_host gateway
-  start_host lvs-master
-  [ -e "$data/hold-agents" ] || wait_for 300 has_pinged_gateway lvs-master || true
+  for host in "${hosts[@]}"; do boot_host "$host"; done
   for host in "${hosts[@]}"; do
-    [ "$(state "$host")" = on ] || start_host "$host"
+    join_host "$host"
+    if [ "$host" = lvs-master ] && [ ! -e "$data/hold-agents" ]; then wait_for 30 has_reached_neighbour "$host" || true; fi
   done
 }
 
-# The gateway has answered ARP. If the user has removed the ping group, ARP for the peers has failed instead.
-has_pinged_gateway() { [ -n "$(ip -4 -n "$1" neighbour show nud reachable nud failed)" ]; } # host
+# An agent's first pings, checks and heartbeats fill the ARP cache.
+has_reached_neighbour() { [ -n "$(ip -4 -n "$1" neighbour show nud reachable)" ]; } # host
 
 obey() {
   is_host "$2" || return 1
   case $1 in
     kill) [ "$(state "$2")" = off ] || { host_off "$2"; web_supervisors[$2]=; set_state "$2" off; } ;;
-    start) [ "$(state "$2")" != off ] || start_host "$2" ;;
+    start) [ "$(state "$2")" != off ] || { boot_host "$2"; join_host "$2"; } ;;
     cut) [ "$(state "$2")" != on ] || { cables "$2" down; set_state "$2" cut; } ;;
     plug) [ "$(state "$2")" != cut ] || { cables "$2" up; set_state "$2" on; } ;;
     kill-agent) signal_agent "$2" KILL ;;
@@ -56,10 +56,13 @@ set_state() {
   mv "$runtime/new-state" "$runtime/hosts/$1"
 }
 
-start_host() {
+boot_host() {
   host_up "$1"
+  if is_server "$1"; then start_web_server "$1"; fi
+}
+
+join_host() {
   if is_server "$1"; then
-    start_web_server "$1"
     start_agent "$1"
   elif [ "$1" = client ] && [ -e "$data/nodes/client/enrolled" ]; then
     briefly supervise client probe "$agent_program" probe --state-dir "$data/nodes/client" \

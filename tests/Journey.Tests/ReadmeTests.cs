@@ -43,6 +43,7 @@ public sealed class ReadmeTests(ITestOutputHelper output)
         await visit.SeesAsync("h1", Cluster);
         await ServedByAsync(visit, "lvs-master", Healthy);
         await visit.SeesAsync("[data-connection]:visible", "Live");
+        await visit.SeesAsync("main", "No recent failover");
         await visit.PictureAsync("before");
 
         Run(Readme("./portal demo kill"));
