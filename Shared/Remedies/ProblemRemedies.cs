@@ -142,8 +142,7 @@ internal static class ProblemRemedies
     public static Sentence GiveUpVoters =>
         $"If they are gone for good, make sure that they are off and remove them from the topology. The status then gives the next step.";
 
-    public static Sentence LoadIpvs =>
-        $"Run \"modprobe ip_vs\" on the node. In a container, load the module on the host. An unprivileged container cannot use it.";
+    public static Sentence LoadIpvs => $"Run \"modprobe ip_vs\" on the node. In a container, load the module on the host.";
 
     public static Sentence MakeAvailable(string nodes) => $"Make {nodes} available again.";
 
