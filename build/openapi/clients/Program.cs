@@ -28,4 +28,5 @@ while ((operation = await api.GetClustersClusterOperationsOperationAsync(cluster
 Console.WriteLine($"{operation.Kind} {operation.State}".ToLowerInvariant());
 
 Task<TopologyPlanOrRevisionInfoOrClusterOperation> PutAsync(string name, ClusterTopology body, bool dryRun, string etag = null) =>
-    api.PutClustersClusterTopologyAsync(name, dryRun, trial: false, allow: null, accept: null, if_Match: etag, null, null, null, body);
+    api.PutClustersClusterTopologyAsync(
+        name, dryRun, trial: false, allow: null, accept: null, keep: null, if_Match: etag, null, null, null, body);
