@@ -36,4 +36,6 @@ public abstract class CommandLineTests(Release release)
     public sealed class FourthRelease() : SinceSecond(Release.Fourth);
 
     public sealed class FifthRelease() : SinceSecond(Release.Fifth);
+
+    public sealed class SixthRelease() : SinceSecond(Release.Sixth);
 }

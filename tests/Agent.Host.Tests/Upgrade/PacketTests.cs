@@ -142,6 +142,8 @@ public abstract class PacketTests(Release release)
 
     public sealed class FifthRelease() : SinceFourth(Release.Fifth);
 
+    public sealed class SixthRelease() : SinceFourth(Release.Sixth);
+
     public abstract class SinceFourth(Release recorded) : SinceSecond(recorded)
     {
         [Fact]

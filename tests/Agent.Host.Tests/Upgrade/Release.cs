@@ -18,6 +18,8 @@ public sealed record Release(string Commit)
 
     public static Release Fifth { get; } = new("690bac45");
 
+    public static Release Sixth { get; } = new("b18a09d6");
+
     public Guid Cluster => (Guid)Json("state/a/identity.json")["clusterId"]!;
 
     public RevisionEnvelope Revision =>

@@ -243,6 +243,13 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
         ];
     }
 
+    public sealed class SixthRelease() : SinceFourth(Release.Sixth)
+    {
+        /// <value>Its ping of the VIP was failing, and so was a condition of node c, which this test does not start.</value>
+        protected override string[] Situational =>
+            ["/problems/data/group", "/problems/data/condition", "/problems/data/address", "/problems/data/observers"];
+    }
+
     public abstract class SinceFourth(Release recorded) : SinceThird(recorded)
     {
         [RootFact]
