@@ -30,6 +30,7 @@ up() {
   enroll_all
   start_demonstration
   wait_for 45 demo_serves || say "The cluster is not healthy yet. The dashboard says why."
+  wait_for 10 probe_is_served || true
   announce
   trap stop_portal USR1
   trap start_portal_again USR2
@@ -71,6 +72,12 @@ demo_serves() {
   status=$(rest GET "/clusters/$demo_cluster/status" 2>/dev/null) || return
   [[ $(json_string grade <<<"$status") = good || (-n ${CLUSTERPORTAL_AGENT:-} && $status = *'"word":"not-balanced"'*) ]] &&
     (run_on client curl -sf -m 1 -o /dev/null http://192.168.2.254/lvs_testpage.html)
+}
+
+# The probe may report late that it found no VIP during the start. The first screen would then tell of an outage.
+probe_is_served() {
+  [ -z "${CLUSTERPORTAL_AGENT:-}" ] || return 0
+  [[ $(rest GET "/clusters/$demo_cluster/status" 2>/dev/null) =~ Clients\ are\ served,\ as\ seen\ by[^\"]*probe ]]
 }
 
 announce() {
