@@ -117,9 +117,13 @@ public static class EventKind
     /// <manual section="membership"/>
     public const string LeaseGained = "lease-gained";
 
-    /// <summary>The node must stop its groups.</summary>
+    /// <summary>The node must remove its VIPs, and stop or hold its services.</summary>
     /// <manual section="membership" fields="groups, reason"/>
     public const string LeaseLost = "lease-lost";
+
+    /// <summary>The nodes did not hear each other for a while, and do again. Names the groups that moved or restarted meanwhile.</summary>
+    /// <manual section="membership" fields="durationMs, groups"/>
+    public const string NetworkPaused = "network-paused";
 
     /// <summary>The coordinator waits for a lost node's lease to expire.</summary>
     /// <manual section="membership" fields="peer, group, remainingMs"/>
@@ -167,6 +171,10 @@ public static class EventKind
     /// <summary>This resource and those after it stop for a restart on the same node, whatever its reason.</summary>
     /// <manual section="groups" fields="group, resource"/>
     public const string GroupInterrupted = "group-interrupted";
+
+    /// <summary>The node has lost its lease. It removes the group's VIPs, and keeps its services running for at most this time.</summary>
+    /// <manual section="groups" fields="group, remainingMs"/>
+    public const string GroupHeld = "group-held";
 
     /// <summary>A virtual machine is being copied to another node while it runs.</summary>
     /// <manual section="groups" fields="group, target"/>

@@ -14,4 +14,7 @@ public sealed record Timing
 
     /// <value>10,000 by default. How long the first start waits for nodes it has never heard (ha.cf: initdead).</value>
     public int InitdeadMs { get; set; } = 10_000;
+
+    /// <value>60,000 if not set. How long a node that has lost quorum keeps its services running without their VIPs; 0: not at all.</value>
+    public int? HoldMs { get; set; }
 }

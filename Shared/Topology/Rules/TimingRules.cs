@@ -12,6 +12,7 @@ internal static class TimingRules
         findings.Range("/timing/warntimeMs", timing.WarntimeMs, Least, Most, " ms");
         findings.Range("/timing/deadtimeMs", timing.DeadtimeMs, Least, Most, " ms");
         findings.Range("/timing/initdeadMs", timing.InitdeadMs, Least, Most, " ms");
+        findings.Range("/timing/holdMs", timing.HoldMs ?? 0, 0, Most, " ms");
         if (timing.DeadtimeMs < 2L * timing.KeepaliveMs)
             findings.Error("/timing/deadtimeMs", "deadtime-too-small",
                 $"deadtime ({timing.DeadtimeMs} ms) must be at least twice keepalive ({timing.KeepaliveMs} ms), or one lost packet "
