@@ -21,6 +21,9 @@ public sealed partial class ClusterNode
     /// </param>
     public NodeHandover? HandOver(bool resumesUnedited = true)
     {
+        // The next process would not know of the lost carrier.
+        if (_groups.Carriers.AnyPending)
+            return null;
         if (_groups.Inherited.HandOver(resumesUnedited) is not { } groups)
             return null;
         var moves = new SortedDictionary<string, string>(StringComparer.Ordinal);

@@ -18,7 +18,8 @@ public sealed partial class ClusterNode
     {
         if (_polls.NextDeadline < _nextKeepalive)
             _polls.Plan(); // usually the echo has arrived meanwhile
-        if (_step.Now >= _nextKeepalive)
+        var isKeepalive = _step.Now >= _nextKeepalive;
+        if (isKeepalive)
         {
             _updates = 0;
             // From the schedule, not from now, so that lateness does not add up; after a pause from now.
@@ -33,7 +34,7 @@ public sealed partial class ClusterNode
         if (_step.Changed)
             _polls.Changed();
         (_step.Changed, _promptGrants.OwesAnswer, _sentAttributes) = (false, false, _attributes.Entry);
-        var heartbeat = Compose();
+        var heartbeat = Compose(isKeepalive);
         if (!_withdrawal.Silent)
             _step.Effects.Add(new SendHeartbeat(heartbeat));
         // No answer need follow this packet, and the lease of the previous one may end at the next keepalive.
@@ -46,7 +47,7 @@ public sealed partial class ClusterNode
         }
     }
 
-    private Heartbeat Compose()
+    private Heartbeat Compose(bool isKeepalive)
     {
         // Never shorter than the rest of an older lease: a peer that has forgotten its grant learns the length from this.
         var left = Instant.Max(_peers.Sent.LongestLeaseEnd, LeaseEnd) - _step.Now;
@@ -91,7 +92,7 @@ public sealed partial class ClusterNode
             Moves = _coordinator.Moves.Entries,
             Fenced = _fencer.Reports(),
             Watchdogs = _watchdogs.Entries(_views.Accepted.Members),
-            Polls = _polls.Send(),
+            Polls = _polls.Send(isKeepalive),
             Boot = _boot,
         };
     }

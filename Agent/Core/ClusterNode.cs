@@ -40,6 +40,7 @@ public sealed partial class ClusterNode
     private readonly OwnDismissal _dismissal;
     private readonly FormerNodes _formerNodes;
     private readonly Listening _listening;
+    private readonly Latecomers _latecomers;
     private readonly Replicas _replicas;
     private readonly Attributes _attributes;
     private readonly PeerRecords _peerRecords;
@@ -94,7 +95,8 @@ public sealed partial class ClusterNode
         };
         _connectivity = new Connectivity(_step, _cluster, _peers, _quorum);
         _views = new ViewAgreement(_step, _cluster, _self, _peers, _quorum, stored?.TermCeiling ?? 0);
-        _groups = new NodeGroups(_step, _cluster, _self, _peers, start.Handover);
+        _latecomers = new Latecomers(_step, _cluster, _peers, _quorum, _views);
+        _groups = new NodeGroups(_step, _cluster, _self, _peers, _quorum, start.Handover);
         _fencer = new Fencer(_step, _cluster, _self, _peers, _quorum, _groups.Table);
         _absent = new AbsentNodes(_step, _cluster, _peers, _quorum, _grants, _fencer, stored?.AbsentNodes ?? []);
         _removed = new RemovedNodes(_cluster, _peers, _quorum, stored, start.Topology);
@@ -104,7 +106,7 @@ public sealed partial class ClusterNode
         _peerRecords = new PeerRecords(_step, _cluster, stored?.PeerRecords ?? []);
         _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, _peerRecords, stored?.Replicas ?? []);
         _coordinator = new Coordinator(
-            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening,
+            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening, _latecomers,
             () => _replicas.Entries, () => _attributes!.ToStore?.Table ?? AttributeTable.Empty);
         _attributes = ComposeAttributes(stored?.Attributes ?? AttributeRecord.None);
         _records = new Records(_step, _cluster, _quorum, _views, _replicas, _attributes, stored?.RecordsUnknown ?? true);
@@ -215,7 +217,8 @@ public sealed partial class ClusterNode
     private Instant NextSilenceTimer() => Instant.Min(_connectivity.NextDeath(), _watch.NextDeadline());
 
     private Attributes ComposeAttributes(AttributeRecord onDisk) => new(
-        _step, _cluster, _self, _peers, _views, _grants, new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
+        _step, _cluster, _self, _peers, _views, _grants, _latecomers,
+        new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
         new AttributeWriter(_step, _cluster, _self, _boot, _peers, _views, new CloneSequencer(_step, _coordinator.Forecasts.Of)));
 
     private void RestoreGroups(NodeStart start)
@@ -340,6 +343,7 @@ public sealed partial class ClusterNode
         var watchdogsChanged = _watchdogs.Update();
         Persist(wanted: _absent.Update(_views.Accepted.Members) || watchdogsChanged);
         RenewLease();
+        _latecomers.Update(_hadLease);
         if (_replicas.Advance())
             Persist(wanted: true);
         _groups.Advance();
@@ -414,6 +418,7 @@ public sealed partial class ClusterNode
         next = Instant.Min(next, Instant.Min(_grants.NextExpiry(), ReleaseDeadline));
         next = Instant.Min(next, Instant.Min(_quorum.NextDeadline, _departure.NextDeadline));
         next = Instant.Min(next, Instant.Min(_withdrawal.NextDeadline, _attributes.NextDeadline));
+        next = Instant.Min(next, _latecomers.NextDeadline);
         if (_connectivity.Agreed != _loggedPartition)
             next = Instant.Min(next, _logPartitionAt);
         return next;

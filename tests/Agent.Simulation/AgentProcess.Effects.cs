@@ -13,6 +13,8 @@ public sealed partial class AgentProcess : IEffectHandler
 
     public ReplicaStatus? Replica { get; private set; }
 
+    private FenceDevices Fencing => field ??= new(this);
+
     void IEffectHandler.Handle(SendHeartbeat effect) => Send(effect.Packet);
 
     void IEffectHandler.Handle(ChangeGroup effect)
@@ -28,7 +30,9 @@ public sealed partial class AgentProcess : IEffectHandler
         _stops.Take(effect.Group, effect, _machine.Topology);
     }
 
-    void IEffectHandler.Handle(FenceNode effect) => FenceDevices.Fence(this, effect.Node);
+    void IEffectHandler.Handle(FenceNode effect) => Fencing.Fence(effect.Node);
+
+    void IEffectHandler.Handle(WithdrawFencing effect) => Fencing.Withdraw(effect.Node);
 
     void IEffectHandler.Handle(RenewLease effect)
     {

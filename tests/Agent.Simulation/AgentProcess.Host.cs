@@ -53,7 +53,7 @@ public sealed partial class AgentProcess : IEventSink
             if (up)
                 _groups.CarrierBack(SimulatedAddresses.Interface);
             else
-                _groups.CarrierLost(SimulatedAddresses.Interface);
+                _groups.CarrierLost(SimulatedAddresses.Interface, _machine.Topology);
         });
         _cluster.Scheduler.After(Moment * 100, () => Guarded(LookAtHost));
     }

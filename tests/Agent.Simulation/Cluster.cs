@@ -69,6 +69,9 @@ public sealed partial class Cluster
 
     internal SimulatedDatabase? Database { get; }
 
+    /// <value>The latest one.</value>
+    internal NetworkPause? Pause { get; set; }
+
     internal uint Boots { get; set; }
 
     /// <value>Clones too.</value>

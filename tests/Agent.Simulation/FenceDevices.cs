@@ -4,11 +4,38 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>Switches machines off from outside, whatever they are doing.</summary>
-internal static class FenceDevices
+internal sealed class FenceDevices(AgentProcess process)
 {
-    public static void Fence(AgentProcess process, string node)
+    /// <summary>By node: when the delay of its request ends.</summary>
+    private readonly Dictionary<string, long> _delayed = new(StringComparer.Ordinal);
+
+    public void Fence(string node)
+    {
+        if (process.Topology.FenceDevices.FirstOrDefault(device => device.Nodes.Contains(node)) is not { DelayMs: > 0 } slow)
+        {
+            SwitchOff(node);
+            return;
+        }
+
+        var due = process.Cluster.Scheduler.Now + TimeSpan.FromMilliseconds(slow.DelayMs).Ticks;
+        _delayed[node] = due;
+        process.Cluster.Scheduler.At(due, () => process.Guarded(() =>
+        {
+            if (_delayed.GetValueOrDefault(node) == due && _delayed.Remove(node))
+                SwitchOff(node);
+        }));
+    }
+
+    public void Withdraw(string node)
+    {
+        if (_delayed.Remove(node))
+            process.Enqueue(new FenceFailed(node, Sentence.Verbatim("it is back")));
+    }
+
+    private void SwitchOff(string node)
     {
         var cluster = process.Cluster;
+        cluster.Pause?.NoteHarm($"{process.Machine.Name} fences {node}");
         cluster.Scheduler.After(cluster.Troubles.Fencing, () =>
         {
             if (cluster.Troubles.Unfenceable.Contains(node))

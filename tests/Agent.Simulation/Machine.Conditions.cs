@@ -72,6 +72,8 @@ public sealed partial class Machine
             sums[group] = Precedes(scored, other) || other == default ? scored : other with { Weight = scored.Weight };
         }
 
+        foreach (var (group, host) in Agent.HostConditions)
+            sums[group] = sums[group] with { LacksLink = host.LacksLink };
         Agent.Enqueue(new ConditionsChanged(sums));
     }
 

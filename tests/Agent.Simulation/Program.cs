@@ -21,13 +21,14 @@ const string Usage = """
       --drbd: a client writes to a DRBD resource, and every promoted copy must have all acknowledged writes
               that the operator has not given up
       --database: a client writes to a promotable clone, and every promoted copy must have all acknowledged rows
+      --pauses: only the pauses of the network with which each history ends
     --log adds every step of every machine to --seed and --play, --packets every packet.
     """;
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 var options = new Dictionary<string, string>(StringComparer.Ordinal);
 for (var i = 0; i < args.Length; i++)
-    options[args[i]] = args[i] is "--log" or "--guests" or "--drbd" or "--database" or "--packets" or "--speed" ? ""
+    options[args[i]] = args[i] is "--log" or "--guests" or "--drbd" or "--database" or "--pauses" or "--packets" or "--speed" ? ""
         : ++i < args.Length ? args[i] : "";
 try
 {
@@ -49,6 +50,7 @@ int Run()
         Guests = Take("--guests") is not null,
         Drbd = Take("--drbd") is not null,
         Database = Take("--database") is not null,
+        Pauses = Take("--pauses") is not null,
         Length = TimeSpan.FromMinutes(Take("--minutes") is { } minutes ? Within(Number(minutes), 1, 600, "minutes") : 5),
     };
     var (packets, log) = (Take("--packets") is not null, Take("--log") is not null);

@@ -20,6 +20,7 @@ internal sealed class Coordinator
     private readonly Fencer _fencer;
     private readonly WakeUp _wakeUp = new();
     private readonly MoveCauses _causes;
+    private readonly FormerOwners _formerOwners;
     private readonly PlanReport _report;
     private readonly Func<CoordinatorTerm> _newTerm;
 
@@ -29,7 +30,7 @@ internal sealed class Coordinator
     public Coordinator(
         StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views,
         LeaseGrants grants, NodeGroups groups, Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening,
-        Func<ImmutableArray<ReplicaEntry>> replicas, Func<AttributeTable> attributes)
+        Latecomers latecomers, Func<ImmutableArray<ReplicaEntry>> replicas, Func<AttributeTable> attributes)
     {
         (_views, _fencer) = (views, fencer);
         var members = new MemberReports(cluster, self, peers, views, groups.Table);
@@ -38,17 +39,20 @@ internal sealed class Coordinator
         _causes = new MoveCauses(step, cluster, peers, views, members);
         _report = new PlanReport(step, cluster, self, quorum, _wakeUp);
         Forecasts = new CloneForecasts(cluster, members, _report);
-        var planner = new ViewPlanner(step, cluster, self, peers, members, Moves, _wakeUp);
+        _formerOwners = new FormerOwners(step, cluster, peers, quorum, members, latecomers);
+        var recovery = new PauseRecovery(step, cluster, members, latecomers, _formerOwners, _wakeUp);
+        var planner = new ViewPlanner(step, cluster, self, peers, members, Moves, latecomers, _formerOwners, _wakeUp);
         var currentCopies = new CurrentCopies(cluster, peers, views, replicas, attributes);
         _newTerm = () =>
         {
-            var proof = new StopProof(step, cluster, self, peers, quorum, views, grants, fencer, removed, watchdogs, listening, _wakeUp);
+            var proof = new StopProof(
+                step, cluster, self, peers, quorum, views, grants, fencer, removed, watchdogs, listening, latecomers, _wakeUp);
             var copies = new CopyCheck(step, cluster, members, groups.Table, groups.Probes, _wakeUp);
             var orders = new OrderBook(step, cluster, peers, quorum, views, copies, _causes);
             var spread = new RevisionSpread(step, cluster, members, _wakeUp);
             var decisions = new GroupDecisions(cluster, members, orders, proof, copies,
                 new MigrationOrders(cluster, members, orders), new AppendOrders(cluster, members, orders, proof, copies),
-                currentCopies, spread);
+                currentCopies, spread, recovery);
             var dependencies = new GroupDependencies(step, cluster, members, _report, _wakeUp, attributes);
             return new CoordinatorTerm(
                 views.Accepted.Id, cluster, members, planner, orders, proof, copies, dependencies, decisions, spread, _causes, _report);
@@ -78,6 +82,7 @@ internal sealed class Coordinator
     {
         Moves.DropUndeclared();
         _causes.DropUndeclared();
+        _formerOwners.Clear();
     }
 
     /// <summary>On every node: members also repeat operators' moves, fence stuck nodes and follow the orders.</summary>
@@ -85,6 +90,7 @@ internal sealed class Coordinator
     {
         _wakeUp.Reset();
         Moves.Merge();
+        _formerOwners.Update();
         _fencer.Advance(_views.Installed ? _views.Accepted.Members : NodeSet.None);
         if (_term is not null && !(_views.Coordinates && _term.View == _views.Accepted.Id))
             EndTerm();

@@ -11,7 +11,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class GroupDecisions(
     ClusterConfig cluster, MemberReports members, OrderBook orders, StopProof proof, CopyCheck copies, MigrationOrders migrations,
-    AppendOrders appends, CurrentCopies currentCopies, RevisionSpread spread)
+    AppendOrders appends, CurrentCopies currentCopies, RevisionSpread spread, PauseRecovery recovery)
 {
     /// <summary>Gives the next order, if one is due, and returns what the group waits for.</summary>
     public Wait Decide(GroupInView group, GroupDependencies dependencies)
@@ -36,7 +36,8 @@ internal sealed class GroupDecisions(
             return copy;
         var keeps = group.Owner == group.Target && state is GroupState.Started or GroupState.Starting
             && !group.LosesDependency && dependencies.NeededBy(group).TrueForAll(needed => needed.Stays);
-        return keeps ? Keep(group) : Evict(group, dependencies);
+        var isSpared = !keeps && state is GroupState.Started or GroupState.Starting && recovery.Spares(group, dependencies);
+        return keeps || isSpared ? Keep(group) : Evict(group, dependencies);
     }
 
     /// <summary>A move that has begun is not held up.</summary>
@@ -147,6 +148,8 @@ internal sealed class GroupDecisions(
             return For(WaitReason.Reports, target);
         if (dependencies.NeededBy(group).Find(needed => !needed.Started) is { } first)
             return new Wait(WaitReason.Dependency, first.Name);
+        if (recovery.AwaitFormerOwner(group) is { } formerOwner)
+            return formerOwner;
         if (group.AwaitsOperator && proof.Missing(group.Declared) is { } unproven)
             return unproven;
         // A target that stays behind gets the order anyway. If it cannot obey, it becomes the coordinator.

@@ -15,7 +15,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class StopProof(
     StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views, LeaseGrants grants,
-    Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening, WakeUp wakeUp)
+    Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening, Latecomers latecomers, WakeUp wakeUp)
 {
     /// <summary>Watchdogs count in whole seconds (include/uapi/linux/watchdog.h, WDIOC_SETTIMEOUT).</summary>
     private static readonly TimeSpan WatchdogMargin = TimeSpan.FromSeconds(1);
@@ -109,7 +109,7 @@ internal sealed class StopProof(
         if (cluster.Declared(other) is not { Maintenance: false, Standby: false } || !cluster.IsRestartedByFencing(other)
             || peer is { Last.ShutDown: true } or { Last.Standby: true } or { Last: null, Stored.ShutDown: true })
             return;
-        if (listening.HasLeft || Listens() is not null)
+        if (listening.HasLeft || Listens() is not null || latecomers.Awaited.Contains(other))
             return;
         var silentAt = Instant.Max(peer.ReceivedAt, peer.CandidateReceivedAt) + cluster.Deadtime;
         if (Instant.Max(silentAt, GrantsExpireAt(other)) is var due && due > step.Now)
@@ -193,6 +193,12 @@ internal sealed class StopProof(
             return new Wait(WaitReason.Maintenance, name, NeedsOperator: true);
         if (ByTimeout(group))
             return null;
+        if (latecomers.Awaited.Contains(other))
+        {
+            wakeUp.By(reset);
+            return new Wait(WaitReason.Reports, name);
+        }
+
         if (cluster.CanBeFenced(other))
             fencer.Fence(other, FenceReason.Unresponsive);
         if (reset == Instant.Never && (!cluster.CanBeFenced(other) || fencer.Failing.Contains(other)))

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Agent.Core.Placement;
@@ -11,7 +12,8 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// their position in the topology, and the rest of the core by their index in the roster.
 /// </summary>
 internal sealed class ViewPlanner(
-    StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, MemberReports members, Moves moves, WakeUp wakeUp)
+    StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, MemberReports members, Moves moves, Latecomers latecomers,
+    FormerOwners formerOwners, WakeUp wakeUp)
 {
     private readonly PingScores _pings = new(step, cluster, self, peers);
     private PlacementInput? _planned;
@@ -21,7 +23,7 @@ internal sealed class ViewPlanner(
     /// <summary>Also chooses each group's owner.</summary>
     public PlacementInput InputFor(Dictionary<string, GroupInView> groups, CopyCheck copies)
     {
-        moves.CancelOutside(members.All);
+        moves.CancelOutside(members.All | latecomers.Awaited);
         _pings.Update(members.All);
         wakeUp.By(_pings.SteadyAt);
         var (nodes, declared) = (cluster.Topology.Nodes, cluster.Topology.Groups);
@@ -107,6 +109,7 @@ internal sealed class ViewPlanner(
         {
             Owner = Array.IndexOf(indexes, group.Owner),
             LastOwner = group.History.LastOwner(group.Declared),
+            FormerOwner = formerOwners.Of(group.Name) is >= 0 and var former ? Array.IndexOf(indexes, former) : -1,
             OwnerIsRetry = group.Owner >= 0 && group.History.IsRetry(group.Owner, members.ReportOf(group.Owner, group.Name).FailCount),
             StopsElsewhere = group.PossibleOwners != group.Running,
             AwaitsOperator = group.AwaitsOperator,

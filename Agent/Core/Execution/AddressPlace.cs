@@ -19,6 +19,9 @@ public record AddressPlace(IpResource Resource, InterfaceAddress? Address, LinkS
     /// <summary>The interface exists but carries nothing, and the resource tracks that.</summary>
     public bool LacksCarrier => State is LinkState.NoCarrier or LinkState.Down && Resource.TrackCarrier != false;
 
+    /// <summary>It has a carrier only while a program has it open, which may be a service of the VIP's group.</summary>
+    public virtual bool IsTunnel => false;
+
     /// <summary>Null when the interface can carry traffic.</summary>
     public static Sentence? TroubleOf(string name, LinkState state) => state switch
     {

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -29,17 +30,22 @@ public sealed partial class GroupRunner(
 {
     private readonly Dictionary<string, GroupRun> _runs = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, string Interface)> _withoutCarrier = [];
+    private readonly HashSet<string> _reportedCarriers = new(StringComparer.Ordinal);
     private AddressRunner? _vips;
 
     private AddressRunner Vips => _vips ??= new AddressRunner(vipFilter, keeper, ports.OnLoop, Failed);
 
-    /// <summary>Groups that hold an address on this interface fail at once: nobody waits for deadtime.</summary>
-    public void CarrierLost(string name)
+    /// <summary>Groups that hold an address on this interface fail at once, unless services would stop with them.</summary>
+    public void CarrierLost(string name, ClusterTopology topology)
     {
         foreach (var run in _runs.Values)
         {
             if (run.Addresses.FirstOrDefault(a => a.Value.Interface == name && a.Key is not IpResource { TrackCarrier: false }
-                && run.InService(a.Key)).Key is { } resource)
+                && run.InService(a.Key)).Key is not { } resource)
+                continue;
+            if (GroupServices.AnyStopsWith(run.Group, topology))
+                ReportCarrier(run, resource, name);
+            else
                 Failed(run, resource, AddressRunner.NoCarrier(name));
         }
     }
@@ -53,6 +59,8 @@ public sealed partial class GroupRunner(
         foreach (var (group, _) in _withoutCarrier.Where(f => f.Interface == name))
             ports.Answer(new CleanupRequested(group, KeepsYield: true));
         _withoutCarrier.RemoveWhere(f => f.Interface == name);
+        if (_reportedCarriers.Remove(name))
+            ports.Answer(new CarrierReturned(name));
     }
 
     public void Change(ChangeGroup order)
@@ -132,6 +140,12 @@ public sealed partial class GroupRunner(
         ArgumentNullException.ThrowIfNull(renewal);
         if (!vipFilter.Renew(renewal.End))
             ports.Answer(new FilterExpired());
+    }
+
+    private void ReportCarrier(GroupRun run, Resource vip, string name)
+    {
+        _reportedCarriers.Add(name);
+        ports.Answer(new CarrierLost(name, new GroupFailure(run.Group, vip.Name, AddressRunner.NoCarrier(name))));
     }
 
     private void Adopt(IReadOnlyList<(Group Group, uint Attempt)> groups)

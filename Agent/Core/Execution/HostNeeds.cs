@@ -25,13 +25,19 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
     public IReadOnlyList<ConditionReport> Look(IReadOnlyList<Group> groups, Instant now)
     {
         ArgumentNullException.ThrowIfNull(groups);
-        var needs = groups.SelectMany(group => Of(group).Where(n => n.Certain).Select(n => (Group: group.Name, Need: n.Address))).ToList();
+        var needs = groups.SelectMany(group => Of(group).Select(n => (Group: group.Name, Need: n.Address, n.Certain))).ToList();
         var places = needs.Count == 0 ? [] : resolve(needs.ConvertAll(need => need.Need));
         var lacking = new Dictionary<string, (string Resource, Sentence Trouble)>(StringComparer.Ordinal);
-        foreach (var ((group, need), place) in needs.Zip(places))
+        // A service may still bring these carriers up, so the node remains a candidate. But no group leaves its owner for it.
+        var doubtful = new Dictionary<string, (string Resource, Sentence Trouble)>(StringComparer.Ordinal);
+        foreach (var ((group, need, certain), place) in needs.Zip(places))
         {
-            if (!lacking.ContainsKey(group) && Trouble(place) is { } trouble)
-                lacking[group] = (need.Name, trouble);
+            if (Trouble(place) is not { } trouble)
+                continue;
+            if (certain)
+                lacking.TryAdd(group, (need.Name, trouble));
+            else if (place is { State: LinkState.NoCarrier, IsTunnel: false })
+                doubtful.TryAdd(group, (need.Name, trouble));
         }
 
         var reports = new List<ConditionReport>();
@@ -50,6 +56,11 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
             else if (vip is not null)
             {
                 reports.Add(Report(group.Name, vip.Resource, vip.State, vip.Detail));
+            }
+            else if (doubtful.TryGetValue(group.Name, out var doubt))
+            {
+                _lacked[group.Name] = (doubt.Resource, now);
+                reports.Add(Report(group.Name, doubt.Resource, ConditionState.Settling, doubt.Trouble));
             }
             else if (_lacked.TryGetValue(group.Name, out var last) && now < last.At + Steady)
             {

@@ -48,6 +48,11 @@ public abstract class IdealHost : IEffectHandler
 
     public void Handle(PersistState effect) => Answer(effect.State);
 
+    public virtual void Handle(WithdrawFencing effect)
+    {
+        // A device without a delay has already acted.
+    }
+
     public void Handle(NotifyGroup effect)
     {
         // A hook has no effect on placement, and must not run for something that is only played.

@@ -53,6 +53,8 @@ internal sealed class Fencer(
         _view = view;
         (_fencedWhileAway, Failing) = (_fencedWhileAway - view, Failing - view);
         MergeReports();
+        foreach (var member in view)
+            ForgetSilence(member);
         var stuck = _stuck.In(view);
         foreach (var other in _byOperator)
             Fence(other, FenceReason.Operator);
@@ -73,11 +75,13 @@ internal sealed class Fencer(
             return;
         if (!_attempts.TryGetValue(other, out var attempt))
             _attempts.Add(other, attempt = new Attempt { RetryAt = step.Now + (FencesFirst(other) ? TimeSpan.Zero : cluster.Deadtime) });
+        attempt.IsForSilence = reason is FenceReason.Unresponsive or FenceReason.CurrentCopy && !_byOperator.Contains(other);
         NextDeadline = Instant.Min(NextDeadline, Instant.Max(attempt.RetryAt, step.Now));
         if (attempt.RetryAt > step.Now)
             return;
         (attempt.RequestedAt, attempt.DoneAt, attempt.RetryAt) = (step.Now, Instant.Never, step.Now + RequestTimeout);
         (attempt.Known, attempt.Incarnation) = (_evidence.Snapshot(other), peers[other].Incarnation);
+        attempt.IsWithdrawn = false;
         _mayBeHitUntil[other] = attempt.RetryAt;
         step.Changed = true;
         NextDeadline = Instant.Min(NextDeadline, attempt.RetryAt);
@@ -106,7 +110,7 @@ internal sealed class Fencer(
         return off;
     }
 
-    /// <summary>A request cannot be withdrawn, so a node that has returned meanwhile is about to lose power, or just has.</summary>
+    /// <summary>A device that acts cannot be stopped, so a node that has returned meanwhile may be about to lose power.</summary>
     public bool IsUnderWay(int other) => _mayBeHitUntil.TryGetValue(other, out var until) && peers[other].ReceivedAt <= until;
 
     /// <summary>Its last known incarnation was fenced.</summary>
@@ -149,6 +153,25 @@ internal sealed class Fencer(
         return [.. reports];
     }
 
+    /// <summary>A member's earlier silence is no reason to fence it. An old attempt would also skip the wait of a pair's standby.</summary>
+    private void ForgetSilence(int member)
+    {
+        if (!_attempts.TryGetValue(member, out var attempt) || !attempt.IsForSilence)
+            return;
+        if (attempt.RequestedAt != Instant.Never)
+        {
+            if (!attempt.IsWithdrawn)
+                step.Effects.Add(new WithdrawFencing(cluster.Name(member)));
+            attempt.IsWithdrawn = true;
+            return;
+        }
+
+        // A node that has just lost power stays in the view for a deadtime, and one that boots must not be hit again at once.
+        var wasJustHit = attempt.DoneAt != Instant.Never && (Succeeded(member, attempt) || attempt.RetryAt > step.Now);
+        if (!wasJustHit)
+            _attempts.Remove(member);
+    }
+
     /// <summary>Every node gets an operator's request, and one member other than the target carries it out.</summary>
     private void Requested(int other)
     {
@@ -177,6 +200,7 @@ internal sealed class Fencer(
 
         step.Changed = true;
         (attempt.RequestedAt, attempt.DoneAt, attempt.Failures) = (Instant.Never, step.Now, 0);
+        attempt.IsWithdrawn = false;
         _mayBeHitUntil[other] = step.Now;
         // A slow device may hit a machine that has already rebooted. The pause doubles each time, or every boot would be hit again.
         attempt.LateHits = peers[other].Incarnation == attempt.Incarnation ? 0 : Math.Min(attempt.LateHits + 1, 8);
@@ -190,8 +214,15 @@ internal sealed class Fencer(
     {
         if (!_attempts.TryGetValue(other, out var attempt))
             return;
-        Failing = Failing.With(other);
         _mayBeHitUntil.Remove(other);
+        if (attempt.IsWithdrawn)
+        {
+            _attempts.Remove(other);
+            step.Changed = true;
+            return;
+        }
+
+        Failing = Failing.With(other);
         var pause = FirstPause * Math.Pow(2, attempt.Failures);
         pause = pause < LongestPause ? pause : LongestPause;
         (attempt.RequestedAt, attempt.RetryAt, attempt.Failures) = (Instant.Never, step.Now + pause, Math.Min(attempt.Failures + 1, 8));
@@ -287,6 +318,11 @@ internal sealed class Fencer(
         public Instant RetryAt { get; set; }
 
         public int Failures { get; set; }
+
+        /// <summary>Neither an operator nor a failed stop asks for it.</summary>
+        public bool IsForSilence { get; set; } = true;
+
+        public bool IsWithdrawn { get; set; }
 
         /// <summary>Requests in a row that hit a later incarnation than the one that was meant.</summary>
         public int LateHits { get; set; }

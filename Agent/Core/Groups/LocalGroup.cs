@@ -119,7 +119,7 @@ internal sealed class LocalGroup(string name)
     /// <summary>A node that can run only the proven part may take the group over, but no failback goes to it.</summary>
     public Eligibility Eligibility => Idle && Conditions.State == EligibilityState.Unready && !IsUnready
         ? new(Conditions.HidesPending ? EligibilityState.Pending : EligibilityState.Settling, Weight)
-        : Conditions with { HidesPending = false, HasNoServer = false, Weight = Weight };
+        : Conditions with { HidesPending = false, HasNoServer = false, LacksLink = false, Weight = Weight };
 
     private int Weight => Failures.Yield?.Mark is null ? Conditions.Weight : -Eligibility.MostWeight;
 
@@ -154,6 +154,7 @@ internal sealed class LocalGroup(string name)
         Probe = Probe.Report,
         StagesOn = Probe.Staging?.Target,
         Restarting = Restarting,
+        LacksLink = Conditions.LacksLink,
     };
 
     /// <summary>The change that is under way or blocked.</summary>

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
@@ -13,13 +14,14 @@ internal sealed class NodeGroups
     private readonly GroupEligibility _eligibility;
     private readonly HandMigrations _handMigrations;
 
-    public NodeGroups(StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, NodeHandover? handover)
+    public NodeGroups(StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, NodeHandover? handover)
     {
         Table = new LocalGroups(cluster, self);
         Probes = new GroupProbes(step, cluster, peers, Table);
         Control = new GroupControl(step, cluster, peers, Table, Probes);
         _restarts = new GroupRestarts(step, cluster, peers, Table, Control, Probes);
         _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
+        Carriers = new CarrierLosses(step, cluster, peers, quorum, Table, _failures);
         _handMigrations = new HandMigrations(step, peers, _failures);
         _eligibility = new GroupEligibility(step, Table, _failures);
         Revisions = new GroupRevisions(cluster, Table, Control, _failures, Probes, _eligibility);
@@ -56,9 +58,11 @@ internal sealed class NodeGroups
 
     public Clones Clones { get; }
 
+    public CarrierLosses Carriers { get; }
+
     public Notifications Notifications { get; }
 
-    public Instant NextDeadline => Instant.Min(Retries.NextDeadline,
+    public Instant NextDeadline => Instant.Min(Instant.Min(Retries.NextDeadline, Carriers.NextDeadline),
         Instant.Min(Instant.Min(_failures.NextDeadline, Probes.NextDeadline), Instant.Min(_restarts.NextDeadline, Clones.NextDeadline)));
 
     /// <summary>Ignores the inputs of other parts.</summary>
@@ -69,6 +73,8 @@ internal sealed class NodeGroups
             case GroupResult result: _results.Take(result); break;
             case ResourceEnded ended: _results.Take(ended); break;
             case GroupFailure failure: _failures.Take(failure); break;
+            case CarrierLost lost: Carriers.Take(lost); break;
+            case CarrierReturned returned: Carriers.Take(returned); break;
             case FailuresKnown known: _failures.Take(known); break;
             case CleanupRequested cleanup: _failures.Take(cleanup); break;
             case ServedFacts facts: Yields.Take(facts); break;
@@ -85,6 +91,7 @@ internal sealed class NodeGroups
     {
         Inherited.Reconcile();
         _failures.ClearExpired();
+        Carriers.Advance();
         foreach (var group in Table.All)
         {
             Probes.Advance(group);

@@ -49,6 +49,15 @@ public sealed record FenceNode(string Node, string Reason) : Effect
 }
 
 /// <summary>
+/// The node of a <see cref="FenceNode"/> is a member again. Unless a device has already acted, drop the delay and all further attempts, and
+/// answer that request with <see cref="FenceFailed"/>.
+/// </summary>
+public sealed record WithdrawFencing(string Node) : Effect
+{
+    public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
+}
+
+/// <summary>
 /// The lease now ends at this time: extend the VIP filter's deadline. If that is refused, answer with <see cref="FilterExpired"/>.
 /// </summary>
 public sealed record RenewLease(Instant End) : Effect

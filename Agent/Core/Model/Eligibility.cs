@@ -46,6 +46,10 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     [JsonIgnore]
     public bool HasNoServer { get; init; }
 
+    /// <inheritdoc cref="GroupEntry.LacksLink"/>
+    [JsonIgnore]
+    public bool LacksLink { get; init; }
+
     public bool RulesOut => State is EligibilityState.Faulted or EligibilityState.Unready;
 
     /// <summary>
@@ -68,6 +72,7 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
         return topology.Groups.Select(group => (group.Name, Sum: Of(group, [.. byGroup[group.Name]]) with
         {
             HasNoServer = DeadServices.AreAll(topology, group, byGroup[group.Name]),
+            LacksLink = byGroup[group.Name].Any(condition => ConcernsLink(condition, group)),
         }))
             .Where(group => group.Sum != default)
             .ToDictionary(group => group.Name, group => group.Sum, StringComparer.Ordinal);
@@ -103,6 +108,10 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
         var settling = conditions.Exists(condition => condition.State == ConditionState.Settling);
         return new(settling ? EligibilityState.Settling : EligibilityState.Eligible, weight);
     }
+
+    private static bool ConcernsLink(ConditionReport condition, Group group) =>
+        condition is { Kind: ConditionReport.HostKind, State: ConditionState.Failing or ConditionState.Settling }
+        && group.Resources.Any(resource => resource is IpResource or RouteResource && resource.Name == condition.Name);
 
     private static int Position(IEnumerable<string> names, string name) => Math.Min(MostCause, names.TakeWhile(n => n != name).Count());
 }

@@ -33,6 +33,9 @@ public readonly record struct GroupEntry(string Group, GroupState State, ulong O
     /// <summary>A restart in place is due or under way, and the groups that restart with this one have to be stopped.</summary>
     public bool Restarting { get; init; }
 
+    /// <summary>The link of a VIP or route is down here, or has only just returned. Another condition's state can hide that.</summary>
+    public bool LacksLink { get; init; }
+
     /// <summary>The sender has proven the group stopped.</summary>
     internal bool Idle => State is GroupState.Stopped or GroupState.Failed;
 

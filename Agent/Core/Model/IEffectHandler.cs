@@ -11,6 +11,8 @@ public interface IEffectHandler
 
     void Handle(FenceNode effect);
 
+    void Handle(WithdrawFencing effect);
+
     void Handle(RenewLease effect);
 
     void Handle(AnnounceGroup effect);

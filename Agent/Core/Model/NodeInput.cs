@@ -44,6 +44,11 @@ public sealed record GroupFailure(string Group, string Resource, Sentence Error)
     public bool NeedsAnotherNode { get; init; }
 }
 
+/// <summary>A VIP's interface has lost its carrier. Services would stop with that VIP, so the core decides whether it fails.</summary>
+public sealed record CarrierLost(string Interface, GroupFailure Failure) : NodeInput;
+
+public sealed record CarrierReturned(string Interface) : NodeInput;
+
 /// <summary>The resource whose stop failed in this attempt has been found stopped.</summary>
 public sealed record ResourceEnded(string Group, uint Attempt) : NodeInput;
 

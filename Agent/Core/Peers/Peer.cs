@@ -46,6 +46,9 @@ internal sealed class Peer
     /// <summary>When this node sent that packet. The peer received it no earlier.</summary>
     public Instant EchoedSentAt { get; private set; } = Instant.Past;
 
+    /// <summary>How long the peer had kept that packet when it last echoed it. It was alive for that much longer.</summary>
+    private TimeSpan EchoHeld { get; set; }
+
     /// <summary>The lease that the peer's grants allow: the end requested by the latest packet that it granted.</summary>
     public Instant LeaseUntil { get; private set; } = Instant.Past;
 
@@ -88,6 +91,9 @@ internal sealed class Peer
     public void ForgetGrants() => LeaseUntil = LeaseInViewUntil = Instant.Past;
 
     public Instant UpUntil(TimeSpan deadtime) => EchoedSentAt + deadtime;
+
+    /// <summary>A keepalive bounds the held time, because a peer that hears nothing repeats its last echo for ever.</summary>
+    public Instant AliveAt(TimeSpan keepalive) => Instant.Min(EchoedSentAt + EchoHeld, EchoedSentAt + keepalive);
 
     /// <summary>
     /// A new agent cleans up only its own kernel. A packet from another boot may be a clone's, whose "stopped" proves nothing about the
@@ -161,6 +167,7 @@ internal sealed class Peer
             return;
         EchoedSequence = Math.Max(EchoedSequence, echo.Sequence);
         EchoedSentAt = Instant.Max(EchoedSentAt, sentAt);
+        EchoHeld = sentAt == EchoedSentAt ? Instant.Min(sentAt + echo.Held, now) - sentAt : TimeSpan.Zero;
         Paths.ReceivedByPeer = echo.Paths;
         var roundTrip = now - sentAt - echo.Held;
         Paths.Measured(path, roundTrip);

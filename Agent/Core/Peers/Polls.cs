@@ -27,6 +27,14 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
     /// </summary>
     private static readonly TimeSpan LeastLeadUnderLoss = TimeSpan.FromMilliseconds(16);
 
+    /// <summary>
+    /// A node that hears nobody keeps asking for this long. In a pair, its next announcement would otherwise take the clients of an owner
+    /// that is back.
+    /// </summary>
+    private static readonly TimeSpan AskingAlone = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan ShortestIntervalAlone = TimeSpan.FromMilliseconds(30);
+
     private bool _polled;
 
     /// <summary>The latest packet that carried a change.</summary>
@@ -34,6 +42,8 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
 
     /// <summary>When to send because of a poll, as of the last <see cref="Plan"/>.</summary>
     public Instant NextDeadline { get; private set; } = Instant.Never;
+
+    private NodeSet Down => cluster.Nodes.Without(cluster.Self) - peers.Up;
 
     private TimeSpan LongestInterval => new(cluster.Keepalive.Ticks / FewestPerKeepalive);
 
@@ -49,13 +59,16 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
     public void Changed() => _change = peers.Sent.Next;
 
     /// <summary>The peers that the outgoing packet polls. It also answers all polls received so far.</summary>
-    public NodeSet Send()
+    /// <param name="isKeepalive">It also polls the peers that are down, so that the first packet after a pause is answered at once.</param>
+    public NodeSet Send(bool isKeepalive)
     {
         _polled = false;
         Plan();
         var overdue = NodeSet.None;
         foreach (var other in peers.Up)
             overdue = Due(peers[other]) <= step.Now ? overdue.With(other) : overdue;
+        foreach (var other in Down)
+            overdue = isKeepalive || AsksUntil(peers[other]) > step.Now ? overdue.With(other) : overdue;
         return overdue;
     }
 
@@ -65,13 +78,28 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
         NextDeadline = _polled ? Instant.Max(step.Now, sentAt + ShortestInterval) : Instant.Never;
         foreach (var other in peers.Up)
             NextDeadline = Instant.Min(NextDeadline, Instant.Max(Due(peers[other]), sentAt + Interval(peers[other])));
+        foreach (var other in Down)
+        {
+            var due = Instant.Max(sentAt + Interval(peers[other]), sentAt + ShortestIntervalAlone);
+            if (Instant.Max(due, step.Now) < AsksUntil(peers[other]))
+                NextDeadline = Instant.Min(NextDeadline, due);
+        }
+    }
+
+    /// <summary>Until its grant expires, an answer of a peer that counts as dead still prevents the takeover.</summary>
+    private Instant AsksUntil(Peer down)
+    {
+        if (down.Last is not { ShutDown: false } last)
+            return Instant.Past;
+        var grantExpiresAt = down.AliveAt(cluster.Keepalive) + LeaseMath.Grant(last.Lease);
+        return peers.Up.IsEmpty && cluster.HeartbeatsAreCheap ? grantExpiresAt + AskingAlone : grantExpiresAt;
     }
 
     /// <summary>A poll leaves time for its answer, so that a slow or overloaded peer gets fewer.</summary>
     private TimeSpan Interval(Peer peer) => new(Math.Clamp(peer.RoundTrip.Ticks, ShortestInterval.Ticks, LongestInterval.Ticks));
 
-    private Instant Due(Peer peer) => peer.UpUntil(cluster.Deadtime) is var end && end > step.Now
-        ? Instant.Min(ChangeDue(peer), end - Lead(peer))
+    private Instant Due(Peer peer) => peer.AliveAt(cluster.Keepalive) + cluster.Deadtime > step.Now
+        ? Instant.Min(ChangeDue(peer), peer.UpUntil(cluster.Deadtime) - Lead(peer))
         : Instant.Never;
 
     /// <summary>How long before deadtime the polls begin.</summary>

@@ -67,6 +67,9 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     /// <value>The node that stopped it when conditions ruled out all, and may still have its connections; -1: none.</value>
     public int LastOwner { get; init; } = -1;
 
+    /// <value>The node on which it served until something other than an order interrupted it; -1: none.</value>
+    public int FormerOwner { get; init; } = -1;
+
     /// <value>The owner was ordered to start in spite of its failures. An agent of 0.1.0 keeps reporting them.</value>
     public bool OwnerIsRetry { get; init; }
 
@@ -106,7 +109,7 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
 
     internal bool SameFacts(GroupFacts other) =>
         ReferenceEquals(Declared, other.Declared) && Failback == other.Failback && Owner == other.Owner && Running == other.Running
-            && MoveTarget == other.MoveTarget && LastOwner == other.LastOwner
+            && MoveTarget == other.MoveTarget && LastOwner == other.LastOwner && FormerOwner == other.FormerOwner
         && OwnerIsRetry == other.OwnerIsRetry && StopsElsewhere == other.StopsElsewhere && FailCounts.SequenceEqual(other.FailCounts)
         && BarredByCopies == other.BarredByCopies && NotServing == other.NotServing && AwaitsOperator == other.AwaitsOperator
         && Behind == other.Behind && Candidates.SequenceEqual(other.Candidates);

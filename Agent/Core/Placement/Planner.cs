@@ -102,9 +102,10 @@ public static class Planner
             RuleOutWorse(obstacles, node => -group.At(node).Eligibility.Weight, ObstacleKind.PromotionScore, spared: group.Owner);
         RuleOutWorse(obstacles, node => -input.Nodes[node].PingScore, ObstacleKind.PingLost);
         RuleOutWorse(obstacles, node => followers.Count(other => Obstacles.Own(input, other, node).Count > 0), ObstacleKind.Followers);
-        var best = Best(input, group, obstacles);
-        var steadyAt = SteadyAt(input, group, best, followers);
-        var (target, reason, again) = Choose(input, group, obstacles, best, steadyAt);
+        var ranked = AsUninterrupted(group, obstacles);
+        var best = Best(input, ranked, obstacles);
+        var steadyAt = SteadyAt(input, ranked, best, followers);
+        var (target, reason, again) = Choose(input, ranked, obstacles, best, steadyAt);
         reason = lastResort && reason == CandidateReason.Preferred ? CandidateReason.Retry : reason;
         var awaited = reason == CandidateReason.Sticky && FailbackTo(input, group, best).Mode != FailbackMode.Off
             && !IsReady(group, best, followers) ? best : -1;
@@ -118,6 +119,15 @@ public static class Planner
         }
 
         return new GroupPlan(group, target, candidates, Instant.Min(again, retryAt)) { Best = best };
+    }
+
+    /// <summary>A former owner that is fit ranks as if the group still ran there. But a primary role follows the best data.</summary>
+    private static GroupFacts AsUninterrupted(GroupFacts group, List<Obstacle>[] obstacles)
+    {
+        if (group.Owner >= 0 || group.FormerOwner < 0 || group.Declared.Resources.Any(resource => resource is PrimaryResource))
+            return group;
+        var isFit = obstacles[group.FormerOwner].Count == 0 && group.FailCount(group.FormerOwner) == 0;
+        return isFit ? group with { Owner = group.FormerOwner } : group;
     }
 
     /// <summary>

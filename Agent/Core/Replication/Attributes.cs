@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Replication;
 /// <summary>This node's part in keeping the cluster's attributes. docs/dev/protocol.md argues why a read is never out of date.</summary>
 internal sealed class Attributes(
     StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, ViewAgreement views, LeaseGrants grants,
-    AttributeRegister register, AttributeWriter writer)
+    Latecomers latecomers, AttributeRegister register, AttributeWriter writer)
 {
     private readonly AttributeRequests _requests = new(step);
     private AttributeStatus _status = new(AttributeAccess.NoQuorum, register.Table, []);
@@ -56,7 +56,10 @@ internal sealed class Attributes(
         // A view's first table needs no lease, because a change of the voters waits for it also under freeze.
         // If all voters have lost their disks, a node without a vote may bring the table within initdead.
         var mayWrite = views.Coordinates && register.CanWrite && (settledAt <= step.Now || !register.IsEmpty);
-        var writesAt = mayWrite ? writer.Advance(register, isCommitted, _requests.NextWrite) : Instant.Never;
+        // That table would drop the attributes of a latecomer, and tell the clones that its copy is lost.
+        var writesAt = mayWrite && latecomers.Awaited.IsEmpty
+            ? writer.Advance(register, isCommitted, _requests.NextWrite)
+            : Instant.Never;
         var record = IsAnyPeerBehind() ? register.Record : register.Record with { Table = null };
         Entry = new(record, register.Vouches, settledAt <= step.Now, _requests.NextWrite);
         NextDeadline = ((Instant[])[writesAt, settledAt, _obstacleCountsAt, _requests.NextDeadline]).Where(at => at > step.Now)

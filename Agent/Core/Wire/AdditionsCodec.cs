@@ -45,6 +45,7 @@ internal static class AdditionsCodec
         GroupDetailsCodec.WriteStaging(ref writer, nodes, packet.Groups);
         GroupDetailsCodec.WriteEdits(ref writer, packet.Groups);
         AttributeCodec.Write(ref writer, packet.Attributes);
+        GroupDetailsCodec.WriteLinks(ref writer, packet.Groups);
     }
 
     /// <summary>Reads to the end of the packet.</summary>
@@ -60,7 +61,7 @@ internal static class AdditionsCodec
             last = tag;
             var length = (int)reader.Number(HeartbeatCodec.MaxLength);
             if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes or HeartbeatAdditions.Restarts
-                or HeartbeatAdditions.Staging or HeartbeatAdditions.Edits)
+                or HeartbeatAdditions.Staging or HeartbeatAdditions.Edits or HeartbeatAdditions.Links)
                 reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
             var end = reader.Position + length;
             ReadOne(ref reader, ref nodes, groups, tag, end, ref read);
@@ -104,6 +105,7 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
             case HeartbeatAdditions.Edits: GroupDetailsCodec.ReadEdits(ref reader, groups, end); break;
             case HeartbeatAdditions.Attributes: read.Attributes = AttributeCodec.Read(ref reader); break;
+            case HeartbeatAdditions.Links: GroupDetailsCodec.ReadLinks(ref reader, groups, end); break;
             default: reader.Take(end - reader.Position); break;
         }
     }
@@ -134,4 +136,5 @@ internal static class HeartbeatAdditions
     public const byte Staging = 16;
     public const byte Edits = 17;
     public const byte Attributes = 18;
+    public const byte Links = 19;
 }

@@ -159,6 +159,24 @@ internal static class GroupDetailsCodec
         }
     }
 
+    public static void WriteLinks(ref WireWriter writer, ImmutableArray<GroupEntry> groups)
+    {
+        var start = writer.Written;
+        for (var i = 0; i < groups.Length; i++)
+        {
+            if (groups[i].LacksLink)
+                writer.Byte((byte)i);
+        }
+
+        writer.Wrap(HeartbeatAdditions.Links, start);
+    }
+
+    public static void ReadLinks(ref WireReader reader, List<GroupEntry> groups, int end)
+    {
+        for (var group = -1; TryNext(ref reader, groups.Count, end, ref group);)
+            groups[group] = groups[group] with { LacksLink = true };
+    }
+
     /// <summary>Reads the next position, which must be above the last. False at the end, and once the packet is refused.</summary>
     private static bool TryNext(ref WireReader reader, int groups, int end, ref int position)
     {

@@ -110,4 +110,7 @@ public static class ServiceAddresses
 
 /// <param name="Link">The address's interface; null when it does not exist.</param>
 public sealed record ResolvedAddress(IpResource Resource, InterfaceAddress? Address, Link? Link, Sentence? Trouble)
-    : AddressPlace(Resource, Address, ServiceAddresses.StateOf(Link), Trouble);
+    : AddressPlace(Resource, Address, ServiceAddresses.StateOf(Link), Trouble)
+{
+    public override bool IsTunnel => Link is { NoArp: true };
+}

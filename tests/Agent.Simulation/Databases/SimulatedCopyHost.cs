@@ -39,6 +39,8 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public async Routine<AgentResult> Run(AgentCall call, CancellationToken cancellation)
     {
+        if (call.Verb != "monitor")
+            cluster.Pause?.NoteHarm($"{server.Machine.Name} calls {call.Verb} for {Clone.Name}");
         var hangs = server.HangsIn == call.Verb;
         server.HangsIn = hangs ? null : server.HangsIn;
         var takes = hangs ? 2 * call.Longest : Moment(300) + (call.Verb == "start" ? server.Slowness : default);

@@ -21,13 +21,16 @@ public sealed record Plan(ulong Seed)
     /// <value>See <see cref="DatabaseDraw"/>.</value>
     public bool Database { get; init; }
 
+    /// <value>Only the end of the seed's run: see <see cref="PauseDraw"/>.</value>
+    public bool Pauses { get; init; }
+
     /// <value>Storms begin until then; the last one is told to its end.</value>
     public TimeSpan Length { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <value>The one command that runs it again.</value>
     public string Command =>
         $"./portal simulate --seed {Seed}{(Nodes is { } nodes ? $" --nodes {nodes}" : "")}{(Policy is { } policy ? $" --policy {policy}" : "")}"
-        + (Guests ? " --guests" : "") + (Drbd ? " --drbd" : "") + (Database ? " --database" : "")
+        + (Guests ? " --guests" : "") + (Drbd ? " --drbd" : "") + (Database ? " --database" : "") + (Pauses ? " --pauses" : "")
         + $"{(NoQuorum is { } then ? $" --without-quorum {then}" : "")}{(Length == TimeSpan.FromMinutes(5) ? "" : $" --minutes {Length.TotalMinutes:0}")}";
 }
 

@@ -73,6 +73,8 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         _doomed.Remove(resource.Identity);
         _blocked.Remove(resource.Identity);
         Hypervisor.Interrupt(group);
+        if (resource is not RouteResource)
+            _cluster.Pause?.NoteHarm($"{_machine.Name} stops {resource.Name}");
         After(_cluster.Speed.StopMax, began =>
         {
             _empty.Remove(resource);
@@ -172,6 +174,8 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         _machine.Kernel.Services.Add(service.Identity);
         _machine.Kernel.Abandoned.Remove(service.Identity);
         Hypervisor.Runs(service);
+        if (service is not RouteResource)
+            _cluster.Pause?.NoteHarm($"{_machine.Name} starts {service.Name}");
     }
 
     /// <summary>A takeover by timeout accepts a second copy, if one of the two started without the other's node in its view.</summary>

@@ -12,6 +12,7 @@ internal sealed class SimulatedResets(AgentProcess process, Action began) : ISoc
 
     public void Begin(IReadOnlySet<IPAddress> vips, ClusterTopology topology, Action done)
     {
+        process.Cluster.Pause?.NoteHarm($"{process.Machine.Name} resets its clients");
         var random = process.Cluster.HostRandom;
         var takes = random.Between(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(random.OneIn(4) ? 400 : 10));
         process.Cluster.Scheduler.After(takes, () => process.Work(done));

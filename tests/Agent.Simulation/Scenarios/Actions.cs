@@ -129,6 +129,7 @@ internal static class Actions
         DiskActions.AddTo(known);
         AddHostFaults(known);
         AddPairFaults(known);
+        AddPauses(known);
         return known;
     }
 
@@ -173,6 +174,13 @@ internal static class Actions
         known.Add("the link is back on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].SetLink(LinkState.Up)));
         known.Add("a migration takes {time...}", (s, a) => s.Cluster.Troubles.Migration = Words.Time(a[0]));
         known.Add("migrations fail", (s, _) => s.Cluster.Troubles.MigrationsFail = true);
+    }
+
+    private static void AddPauses(Vocabulary<Stage> known)
+    {
+        known.Add("the switch stops forwarding", (s, _) => s.Cluster.Pause = new NetworkPause(s.Cluster, dropsCarriers: false));
+        known.Add("the switch reboots", (s, _) => s.Cluster.Pause = new NetworkPause(s.Cluster, dropsCarriers: true));
+        known.Add("the switch forwards for {nodes...}", (s, a) => Each(a[0], node => s.Cluster.Pause?.EndFor(s.Cluster[node])));
     }
 
     private static void AddPairFaults(Vocabulary<Stage> known)

@@ -134,6 +134,16 @@ internal sealed class Declarations
 
     private static void AddPolicies(Vocabulary<Declarations> known)
     {
+        known.Add("services are held for {time...}", (d, a) =>
+            d.Topology = d.Topology with { Timing = d.Topology.Timing with { HoldMs = Words.Ms(a[0]) } });
+        known.Add("the fence device waits {time...}", (d, a) => d.Topology = d.Topology with
+        {
+            FenceDevices = [.. d.Topology.FenceDevices.Select(device => device with { DelayMs = Words.Ms(a[0]) })],
+        });
+        known.Add("the fence device is {agent}", (d, a) => d.Topology = d.Topology with
+        {
+            FenceDevices = [.. d.Topology.FenceDevices.Select(device => device with { Agent = a[0] })],
+        });
         known.Add("heartbeats and VIPs share an interface", (d, _) => d.OneInterface = true);
         known.Add("{group} is taken over by {policy}", (d, a) =>
             d.Group(a[0], group => group with { Takeover = Enum.Parse<TakeoverPolicy>(a[1], ignoreCase: true) }));

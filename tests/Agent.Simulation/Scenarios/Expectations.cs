@@ -35,6 +35,7 @@ internal static class Expectations
             Same(null, Expectation.Unmet(s.Cluster));
             s.Cluster.Voters.Settled();
         });
+        known.Add("the pause has cost nothing more", (s, _) => s.Cluster.Pause!.Check());
         known.Add("attributes can be written", (s, _) => Same(null, s.Cluster.Attributes.Unavailable()));
         known.Add("all traffic goes where it is served", (s, _) => Same(null, s.Cluster.Delivery.Misdirected()));
         known.Add("the request of {node} is {outcome}", (s, a) => Same(a[1], s.Cluster.Attributes.OutcomeOn(a[0])));

@@ -19,6 +19,8 @@ public sealed partial class AgentLoop : IEffectHandler
             Post(refusal is null ? new NodeFenced(effect.Node) : new FenceFailed(effect.Node, refusal)));
     }
 
+    void IEffectHandler.Handle(WithdrawFencing effect) => _parts.Fencing.Withdraw(effect.Node);
+
     void IEffectHandler.Handle(RenewLease effect) => _groups.Renew(effect);
 
     void IEffectHandler.Handle(AnnounceGroup effect) => _groups.Announce(effect.Group);

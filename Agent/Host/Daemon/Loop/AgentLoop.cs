@@ -144,7 +144,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
             return;
         }
 
-        _groups.CarrierLost(link.Name);
+        _groups.CarrierLost(link.Name, _topology);
     });
 
     /// <summary>

@@ -13,7 +13,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, Worker> _workers = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, byte> _underWay = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Request> _underWay = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _end = new();
 
     /// <value>The node that this runs on.</value>
@@ -26,13 +26,18 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     public void Fence(ClusterTopology topology, string node, Action<Sentence?> done)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        if (_underWay.TryAdd(node, 0))
+        if (_underWay.TryAdd(node, new Request()))
             _workers.GetOrAdd(node, name => new Worker("fence " + name)).Post(() => Fence(FencePlan.Levels(topology, node), node, done));
     }
+
+    /// <summary>Ends the delay and the retries of the current request, unless a device has already switched something off.</summary>
+    public void Withdraw(string node) => _underWay.GetValueOrDefault(node)?.Withdraw();
 
     public void Dispose()
     {
         _end.Cancel();
+        foreach (var request in _underWay.Values)
+            request.Withdraw();
         foreach (var worker in _workers.Values)
             worker.Dispose();
     }
@@ -44,6 +49,8 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         var life = Doubts?.Peer(node)?.Life ?? 0;
         foreach (var devices in levels)
         {
+            if (_underWay[node].IsDropped(off, within: TimeSpan.Zero))
+                break;
             // A reset only works while every other power supply is off.
             var level = devices.Select(d => new FenceAgent(d, _end.Token)).OrderBy(a => a.Abilities.SingleAction == "reboot").ToList();
             if ((Unusable(level, node) ?? TurnOff(level, node, off)) is { } refusal)
@@ -103,11 +110,16 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     private Sentence? TurnOff(List<FenceAgent> level, string node, List<FenceAgent> off)
     {
         var chance = RandomNumberGenerator.GetInt32(1_001) / 1_000.0;
-        _end.Token.WaitHandle.WaitOne(FencePlan.DelayMs(level.Select(a => a.Device), node, chance));
+        var request = _underWay[node];
+        var delay = TimeSpan.FromMilliseconds(FencePlan.DelayMs(level.Select(a => a.Device), node, chance));
+        if (request.IsDropped(off, within: delay))
+            return $"its heartbeats still arrive";
         foreach (var agent in level)
         {
             var action = agent.Abilities.SingleAction;
-            if (Attempt(agent, () => action is null ? agent.Switch(node, on: false) : agent.Do(action, node)) is { } refusal)
+            var refusal = Attempt(agent, () => action is null ? agent.Switch(node, on: false) : agent.Do(action, node),
+                isDropped: () => request.IsDropped(off, within: TimeSpan.Zero));
+            if (refusal is not null)
                 return $"{agent.Device.Name}: {refusal}";
             off.Add(agent);
         }
@@ -125,13 +137,15 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         }
     }
 
-    private Sentence? Attempt(FenceAgent agent, Func<Sentence?> action)
+    private Sentence? Attempt(FenceAgent agent, Func<Sentence?> action, Func<bool>? isDropped = null)
     {
         Sentence? refusal = $"the agent is stopping";
         for (var attempt = 0; refusal is not null && attempt < agent.Device.Attempts; attempt++)
         {
             if (_end.Token.WaitHandle.WaitOne(attempt > 0 ? Pause : TimeSpan.Zero))
                 break;
+            if (isDropped?.Invoke() == true)
+                return $"its heartbeats still arrive";
             refusal = action();
         }
 
@@ -146,4 +160,16 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
 
     [LoggerMessage(LogLevel.Warning, "{Node} was fenced, and {Device} did not switch it on again: {Reason}")]
     private partial void LogStaysOff(string node, string device, Sentence reason);
+
+    private sealed class Request
+    {
+        private readonly TaskCompletionSource _withdrawn = new();
+
+        public void Withdraw() => _withdrawn.TrySetResult();
+
+        /// <summary>Waits for a withdrawal. A fencing that has begun goes on, or the node would stay without one of its supplies.</summary>
+        /// <param name="off">The devices that have succeeded.</param>
+        public bool IsDropped(List<FenceAgent> off, TimeSpan within) =>
+            _withdrawn.Task.Wait(within) && off.TrueForAll(agent => FenceParameters.OnlyDecides(agent.Device.Agent));
+    }
 }

@@ -1,0 +1,117 @@
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Groups;
+
+/// <summary>
+/// A lost carrier fails a group with services only if it lasts, and another node can do better. The owner decides, because no coordinator
+/// moves a group away from an owner that is merely unready.
+/// </summary>
+internal sealed class CarrierLosses(
+    StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, LocalGroups groups, GroupFailures failures)
+{
+    /// <summary>A port that renegotiates its link is back sooner.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+    private readonly List<Loss> _pending = [];
+    private readonly List<CarrierLost> _failed = [];
+
+    public Instant NextDeadline { get; private set; } = Instant.Never;
+
+    public bool AnyPending => _pending.Count > 0;
+
+    public void Take(CarrierLost lost)
+    {
+        if (_pending.Exists(loss => loss.Report.Interface == lost.Interface && loss.Group == lost.Failure.Group))
+            return;
+        _pending.Add(new Loss(lost, step.Now, peers.Sent.Next));
+        step.Changed = true;
+    }
+
+    public void Take(CarrierReturned returned)
+    {
+        _pending.RemoveAll(loss => loss.Report.Interface == returned.Interface);
+        foreach (var lost in _failed.Where(lost => lost.Interface == returned.Interface))
+            failures.Cleanup(lost.Failure.Group);
+        _failed.RemoveAll(lost => lost.Interface == returned.Interface);
+    }
+
+    public void Advance()
+    {
+        NextDeadline = Instant.Never;
+        for (var i = _pending.Count - 1; i >= 0; i--)
+        {
+            if (Settle(_pending[i]))
+                _pending.RemoveAt(i);
+        }
+    }
+
+    /// <summary>False while the group goes on without its carrier.</summary>
+    private bool Settle(Loss loss)
+    {
+        if (groups.Find(loss.Group) is not { Idle: false, Declared: { } declared } group)
+            return true;
+        if (group.Resources.All(resource => resource.Name != loss.Report.Failure.Resource))
+            return true;
+        var moveAt = HasBetterNode(declared, loss) ? loss.Since + Patience : Instant.Never;
+        var dueAt = Instant.Min(moveAt, UnheardTakeoverAt(declared, loss));
+        if (dueAt > step.Now || group.Phase is not (GroupPhase.Running or GroupPhase.Blocked))
+        {
+            // A new echo alone causes no evaluation.
+            NextDeadline = Instant.Min(NextDeadline, dueAt > step.Now ? Instant.Min(dueAt, step.Now + cluster.Keepalive) : Instant.Never);
+            return false;
+        }
+
+        _failed.Add(loss.Report);
+        failures.Take(loss.Report.Failure with { NeedsAnotherNode = true });
+        return true;
+    }
+
+    /// <summary>Where peers take over by themselves after deadtime, an owner that hears none of them has to let go before that.</summary>
+    private Instant UnheardTakeoverAt(Group declared, Loss loss)
+    {
+        if (quorum.Exclusive && declared.Takeover != TakeoverPolicy.Timeout)
+            return Instant.Never;
+        var heardAt = Instant.Past;
+        foreach (var other in peers.Up)
+            heardAt = Instant.Max(heardAt, peers[other].ReceivedAt);
+        var wait = cluster.Deadtime - (2 * cluster.Keepalive);
+        return heardAt > loss.Since ? heardAt + wait + cluster.Keepalive : loss.Since + wait;
+    }
+
+    private bool HasBetterNode(Group declared, Loss loss)
+    {
+        foreach (var other in peers.Up)
+        {
+            if (peers[other].EchoedSequence >= loss.Sequence && IsCandidate(other, declared) && CouldServe(other, declared))
+                return true;
+        }
+
+        return false;
+    }
+
+    private bool IsCandidate(int other, Group declared) =>
+        !peers[other].Last!.Standby && cluster.Declared(other) is { Standby: false, Maintenance: false }
+        && Candidacy.IsCandidate(cluster.Topology, declared, cluster.Name(other));
+
+    private bool CouldServe(int other, Group declared)
+    {
+        var report = peers[other].ReportOf(declared.Name) ?? default;
+        if (report.LacksLink)
+            return false;
+        if (report.Eligibility.State != EligibilityState.Unready)
+            return !report.Eligibility.RulesOut;
+        // A database's standbys replicate through the lost VIP, so they become ready only when this primary has gone.
+        return declared.Resources.ElementAtOrDefault(report.Eligibility.Cause) is PrimaryResource role
+            && role.IsCoordinatedIn(cluster.Topology.Groups);
+    }
+
+    /// <param name="Sequence">A peer's report is newer than the loss if it echoes this packet.</param>
+    private sealed record Loss(CarrierLost Report, Instant Since, ulong Sequence)
+    {
+        public string Group => Report.Failure.Group;
+    }
+}
