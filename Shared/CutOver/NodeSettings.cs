@@ -17,6 +17,7 @@ internal static class NodeSettings
         // Imports before 0.6.0 left the timeouts out, and their topologies must still match the files.
         if (IdleTimeouts.Of(topology) == IdleTimeouts.None)
             files = files with { Groups = [.. files.Groups.Select(WithoutTimeouts)] };
+        var timing = declared.Timing with { HoldMs = null }; // no predecessor has this setting
         declared = declared with
         {
             Groups = [.. declared.Groups.Select(group => NamedAsIn(files, group))],
@@ -24,7 +25,7 @@ internal static class NodeSettings
                 declared.Groups.FirstOrDefault(g => g.Name == service.Group) is { } holder && Counterpart(files, holder) is { } same
                     ? service with { Group = same.Name } : service)],
             // The import offers the default timing, and asks for fencing and ping groups.
-            Timing = declared.Timing == new Timing() || files.Timing == new Timing() ? files.Timing : declared.Timing,
+            Timing = timing == new Timing() || files.Timing == new Timing() ? files.Timing : timing,
             FenceDevices = files.FenceDevices is [] ? [] : declared.FenceDevices,
             PingGroups = files.PingGroups is [] ? [] : declared.PingGroups,
         };

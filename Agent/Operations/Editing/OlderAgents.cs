@@ -13,6 +13,7 @@ public static class OlderAgents
 
     private static readonly Version Third = new(0, 3, 0);
     private static readonly Version Sixth = new(0, 6, 0);
+    private static readonly Version Seventh = new(0, 7, 0);
 
     /// <summary>Why the cluster may not take this change yet; null: it may.</summary>
     public static PortalError? Refusal(ClusterTopology before, ClusterTopology after, ClusterStatus status)
@@ -24,7 +25,14 @@ public static class OlderAgents
             ?? Unreadable(before, after, status)
             ?? TooNew(before, after, status, Third, NewInThird)
             ?? NewInFourth(before, after, status)
-            ?? TooNew(before, after, status, Sixth, NewInSixth);
+            ?? TooNew(before, after, status, Sixth, NewInSixth)
+            ?? TooNew(before, after, status, Seventh, NewInSeventh);
+    }
+
+    private static IEnumerable<string> NewInSeventh(ClusterTopology topology)
+    {
+        if (topology.Timing.HoldMs is not null)
+            yield return "holdMs";
     }
 
     private static IEnumerable<string> NewInSixth(ClusterTopology topology)

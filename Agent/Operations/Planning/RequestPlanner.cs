@@ -80,7 +80,8 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
         var (outcome, outlook) = await cluster.PredictAsync(() => forecast.Play(cancellationToken), cancellationToken);
         var removal = new RemovalReview(status, before, after, status.At);
         var planner = new ChangePlanner(removal.Status, before, after, outcome, removal.Correct(outcome.Answer.Groups));
-        var timing = before.Timing == after.Timing ? null
+        var keepsHeartbeats = before.Timing == after.Timing with { HoldMs = before.Timing.HoldMs };
+        var timing = keepsHeartbeats ? null
             : TimingNotes.Review(before.Timing, after.Timing, await cluster.EventsAsync(EventKind.HeartbeatLate, cancellationToken));
         var view = ClusterView.Of(status);
         if (forecast.IsAction)

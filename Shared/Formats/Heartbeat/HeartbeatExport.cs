@@ -83,6 +83,7 @@ internal static class HeartbeatExport
         file.UnsaidWhen(nodes.Count > 2, $"haresources is for two nodes: with more, heartbeat needs Pacemaker.");
         file.UnsaidWhen(topology.Quorum.Policy is not QuorumPolicy.TwoNode,
             $"heartbeat has no quorum: if the nodes lose contact, both run (split-brain).");
+        file.UnsaidWhen(topology.Timing.HoldMs > 0, $"timing.holdMs is left out: without quorum rules, no service is held.");
         file.UnsaidWhen(topology.Failback.Mode is FailbackMode.After, $"auto_failback has no delay.");
         file.UnsaidWhen(topology.Alerts.Mail.Count > 0, $"Alerts by mail: ldirectord.cf has them for the real servers, MailTo in haresources for failovers.");
         file.UnsaidWhen(topology.FenceDevices.Count > 0, $"Fence devices: heartbeat's STONITH plug-ins have other names and parameters.");

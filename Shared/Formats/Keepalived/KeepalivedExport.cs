@@ -77,6 +77,7 @@ internal static class KeepalivedExport
             $"keepalived moves addresses and routes only; nothing starts or stops {string.Join(", ", others)}. A notify script could.");
         file.UnsaidWhen(topology.Quorum.Policy is not QuorumPolicy.TwoNode,
             $"VRRP has no quorum: every part of a split network keeps the addresses.");
+        file.UnsaidWhen(topology.Timing.HoldMs > 0, $"timing.holdMs is left out: without quorum rules, no service is held.");
         file.UnsaidWhen(topology.Paths.Count > 1,
             $"VRRP uses one interface for each instance: further heartbeat paths are left out.");
         file.UnsaidWhen(topology.PingGroups.Count > 0, $"Ping groups: use a vrrp_script with ping instead.");

@@ -58,6 +58,15 @@ public sealed class ClusterDialogTests : DialogCircuit
     }
 
     [Fact]
+    public void A_preset_keeps_the_hold()
+    {
+        Open<EditTiming>();
+        Answer("timing/holdMs", "0");
+        Answer("preset", "fast");
+        AssertApplies(Start with { Timing = new Timing { KeepaliveMs = 200, WarntimeMs = 600, DeadtimeMs = 1_000, HoldMs = 0 } });
+    }
+
+    [Fact]
     public void A_mistyped_time_can_be_corrected_and_the_others_follow_it()
     {
         Open<EditTiming>();

@@ -20,6 +20,7 @@ internal static class FieldValues
     {
         ["ClusterTopology.Routing"] = "{'daemon':'bird'}",
         ["Timing.InitdeadMs"] = "8000|10000",
+        ["Timing.HoldMs"] = "0|20000",
         ["Failback.AfterMs"] = "2000|5000",
         ["Failback"] = "{'mode':'on'}|{'mode':'off'}|{'mode':'after','afterMs':3000}",
         ["Alerts.Mail"] = "[]|['ops#@example.net']",

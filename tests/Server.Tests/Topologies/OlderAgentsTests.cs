@@ -52,6 +52,18 @@ public sealed class OlderAgentsTests
     }
 
     [Fact]
+    public void The_length_of_a_hold_waits_for_the_last_agent_that_cannot_read_it()
+    {
+        var before = Samples.Topology("c");
+        var after = before with { Timing = before.Timing with { HoldMs = 0 } };
+        var current = before.Nodes.Aggregate(Pictures.Healthy(before, "lb1"),
+            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.7.0", MaxGroups = 255, Observations = [] }));
+        var mixed = current.With("lb2", report => report with { AgentVersion = "0.6.0" });
+        Assert.Null(OlderAgents.Refusal(before, after, current));
+        Assert.Equal("Agents older than 0.7.0 cannot read holdMs. Upgrade lb2 first.", OlderAgents.Refusal(before, after, mixed)?.Message);
+    }
+
+    [Fact]
     public void Idle_timeouts_wait_for_the_last_agent_that_cannot_read_them()
     {
         var before = Examples.Read("lvs-dr");

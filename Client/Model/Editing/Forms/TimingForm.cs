@@ -37,6 +37,8 @@ public sealed class TimingForm(IStringLocalizer words, ClusterTopology topology)
                 Write = seconds => WriteTime(time, seconds),
             };
         }
+
+        yield return Ask("timing/holdMs", "AskTiming_holdMs", AnswerKind.Seconds) with { IsFolded = true, Placeholder = "60" };
     }
 
     public override JsonObject ApplyTo(JsonObject document) => MergeInto(document);
