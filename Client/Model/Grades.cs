@@ -90,16 +90,18 @@ public static class Grades
         _ => "unknown",
     };
 
-    public static string Of(GroupState state) => state switch
+    public static string Of(GroupState state, bool isHeld = false) => state switch
     {
+        _ when isHeld => "warn",
         GroupState.Started => "good",
         GroupState.Stopped => "plain",
         GroupState.Failed or GroupState.Blocked => "bad",
         _ => "warn",
     };
 
-    public static string Word(GroupState state) => state switch
+    public static string Word(GroupState state, bool isHeld = false) => state switch
     {
+        _ when isHeld => "held",
         GroupState.Starting => "starting",
         GroupState.Started => "started",
         GroupState.Stopping => "stopping",

@@ -19,7 +19,13 @@ public sealed record GroupRow(Group Declared, string? Node, GroupState State, st
     /// <value>No node reports it, but one that does not reach the portal may run it.</value>
     public bool IsUnknown { get; init; }
 
-    public string Grade => IsUnknown ? "unknown" : Grades.Of(State);
+    public bool IsHeld { get; init; }
+
+    public bool IsRunning => State == GroupState.Started && !IsHeld;
+
+    public string Grade => IsUnknown ? "unknown" : Grades.Of(State, IsHeld);
+
+    public string Word => Grades.Word(State, IsHeld);
 }
 
 public static class GroupRows
@@ -32,9 +38,11 @@ public static class GroupRows
             status.Nodes.FirstOrDefault(n => n.Name == group.PlannedBy)?.ReportedAt)
         {
             IsUnknown = group.Foremost is null && !SeesAll(ClusterView.Of(status, now)),
+            IsHeld = group.Foremost?.Report.IsHeld() == true,
             Nodes = group.Foremost switch
             {
                 null or (_, { State: GroupState.Failed }) => [],
+                (_, { HoldRemainingMs: not null }) => [.. group.Reports.Where(on => on.Report.IsHeld()).Select(on => on.Node)],
                 (_, { State: GroupState.Started }) => group.Owners,
                 var (node, _) => [node],
             },

@@ -17,6 +17,10 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
     /// <value>Null where the agent does not say: for an address, and in the first release.</value>
     public DateTimeOffset? FailedAt { get; init; }
 
+    public bool IsHeld { get; init; }
+
+    public bool Serves => State == GroupState.Started && !IsHeld;
+
     /// <summary>In the order in which they start; one row for each node that has the resource.</summary>
     public static IReadOnlyList<ResourceRow> Of(Group group, ClusterStatus status, DateTimeOffset now)
     {
@@ -46,7 +50,9 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
     /// <summary>What has no report of its own, such as an address, is as its group is.</summary>
     private static ResourceRow? On(NodeStatus node, Group group, Resource resource, long revision)
     {
-        if (node.Report!.Resources.FirstOrDefault(r => r.Resource == resource.Name && r.Group == group.Name) is { } own)
+        if (node.Report!.Groups.Any(g => g.Group == group.Name && g.IsHeld()))
+            return Held(node, group, resource);
+        if (node.Report.Resources.FirstOrDefault(r => r.Resource == resource.Name && r.Group == group.Name) is { } own)
             return new ResourceRow(resource, node.Name, own.State, own.State is GroupState.Started ? own.Detail : "");
         if (!resource.EndsWithLease && node.Report.RevisionNumber < revision)
             return null; // during a rollout the node may not have the resource yet
@@ -61,6 +67,15 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
             && !group.Resources.TakeWhile(r => r != resource).Append(resource).Any(r => r.Disabled is true)
                 ? new ResourceRow(resource, node.Name, state, "")
                 : null;
+    }
+
+    /// <summary>VIPs and routes have gone with the lease.</summary>
+    private static ResourceRow? Held(NodeStatus node, Group group, Resource resource)
+    {
+        if (resource.EndsWithLease || resource is RouteResource or RuleResource)
+            return null;
+        var isEnabled = EnabledResources.Of(group).Resources.Any(enabled => enabled.Name == resource.Name);
+        return isEnabled ? new ResourceRow(resource, node.Name, GroupState.Started, "") { IsHeld = true } : null;
     }
 
     private static (string? Node, string? Error, DateTimeOffset? At) Failure(NodeStatus node, Group group, Resource resource) =>

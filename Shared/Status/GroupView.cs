@@ -11,8 +11,8 @@ public sealed class GroupView
         (Declared, Enabled, Plan, PlannedBy) = (declared, EnabledResources.Of(declared), plan, plannedBy);
         Reports = [.. reports];
         Owners = [.. Reports.Where(r => r.Report is { State: GroupState.Started } or { State: GroupState.Starting, RunsUpTo: not null })
-            .Select(r => r.Node)];
-        Foremost = Reports.Where(r => r.Report.State != GroupState.Stopped).OrderBy(r => Rank(r.Report.State))
+            .Where(r => !r.Report.IsHeld()).Select(r => r.Node)];
+        Foremost = Reports.Where(r => r.Report.State != GroupState.Stopped).OrderBy(r => Rank(r.Report))
             .Select(r => ((string, GroupReport)?)r).FirstOrDefault();
     }
 
@@ -30,7 +30,7 @@ public sealed class GroupView
 
     public IReadOnlyList<(string Node, GroupReport Report)> Reports { get; }
 
-    /// <value>The nodes on which it has started, also while resources are appended to it or removed from its end.</value>
+    /// <value>The nodes on which it has started and is not held, also while resources are appended to it or removed from its end.</value>
     public IReadOnlyList<string> Owners { get; }
 
     /// <value>The report that stands for the group; null if it is stopped everywhere. A failure counts only while nothing runs.</value>
@@ -63,12 +63,13 @@ public sealed class GroupView
 
     internal IReadOnlyList<string> Electable { get; init; } = [];
 
-    private static int Rank(GroupState state) => state switch
+    private static int Rank(GroupReport report) => report.State switch
     {
         GroupState.Blocked => 0,
+        _ when report.IsHeld() => 3,
         GroupState.Started => 1,
         GroupState.Starting => 2,
-        GroupState.Stopping => 3,
-        _ => 4,
+        GroupState.Stopping => 4,
+        _ => 5,
     };
 }

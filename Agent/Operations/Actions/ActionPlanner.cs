@@ -229,10 +229,16 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         // Also one without quorum: it may wait for this very word.
         var coordinators = status.Nodes.Where(n => n.Connected && n.Name != target && n.Report?.Membership.Coordinator == n.Name).Select(n => n.Name).ToList();
-        return status.Nodes.Any(n => n.Name == target && n.Connected)
-            ? Answers.Not<ActionPlan>(Codes.Conflict, $"The agent of {target} is connected, so the node is not off.")
-            : coordinators.Count == 0 ? NoCoordinator()
-            : Answers.Ok(new ActionPlan(target) { Nodes = coordinators, Command = new(default, request.Kind, Target: target) });
+        if (status.Nodes.Any(n => n.Name == target && n.Connected))
+            return Answers.Not<ActionPlan>(Codes.Conflict, $"The agent of {target} is connected, so the node is not off.");
+        if (coordinators.Count == 0)
+            return NoCoordinator();
+        return Answers.Ok(new ActionPlan(target)
+        {
+            Nodes = coordinators,
+            Command = new(default, request.Kind, Target: target),
+            Findings = _ => Holds.Warning(_view, target) is { } warning ? [warning] : [],
+        });
     }
 
     /// <summary>From the node that is named, which need not be a director; else from all that check.</summary>

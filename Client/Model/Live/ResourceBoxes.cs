@@ -35,7 +35,7 @@ internal sealed class ResourceBoxes(ClusterStatus status, DateTimeOffset now)
     {
         var rows = ResourceRow.Of(group.Declared with { Resources = [resource] }, status, now);
         if (!group.Declared.OnEveryMember)
-            return [Moving(group, rows.MinBy(row => row.State != GroupState.Started)!)];
+            return [Moving(group, rows.MinBy(row => !row.Serves)!)];
         var hosts = status.Nodes.Select(node => node.Name).Where(node => ClusterJudge.MayRun(status.Topology, group.Declared, node));
         return hosts.Select(node => Copy(group, RowOn(node), node));
 
@@ -47,7 +47,7 @@ internal sealed class ResourceBoxes(ClusterStatus status, DateTimeOffset now)
         var isUnseen = row.Node is null && !GroupRows.SeesAll(_view);
         var state = isUnseen ? new("unknown", "Sign_unknown") : StateOf(group, row, copy: null);
         var box = Box(row.Declared, row.Declared.Name, state);
-        return row.Node is null ? box : box with { Sources = [new(row.Node, FlowOf(state, row.State == GroupState.Started))] };
+        return row.Node is null ? box : box with { Sources = [new(row.Node, FlowOf(state, row.Serves))] };
     }
 
     private PathBox Copy(GroupView group, ResourceRow row, string node)
@@ -58,12 +58,14 @@ internal sealed class ResourceBoxes(ClusterStatus status, DateTimeOffset now)
         var copy = CopyView.On(_view, report).FirstOrDefault(one => one.Resource == row.Declared.Name);
         var state = StateOf(group, row, copy);
         var getsClients = copy?.Running?.Primary ?? _view.Groups.Any(entry => NodeBoxes.IsEntry(entry) && report.Runs(entry.Name));
-        var serves = getsClients && row.State == GroupState.Started;
+        var serves = getsClients && row.Serves;
         return Box(row.Declared, title, state) with { Sources = [new(node, FlowOf(state, serves))] };
     }
 
     private BoxState StateOf(GroupView group, ResourceRow row, CopyView? copy)
     {
+        if (row.IsHeld)
+            return new("warn", "Group_held");
         var name = row.Declared.Name;
         var isEnabled = group.IsWanted && group.Enabled.Resources.Any(resource => resource.Name == name);
         var shouldRun = isEnabled && _view.Verdict.Word != ProblemCode.Observing;

@@ -59,6 +59,7 @@ internal sealed partial class StatusView
             Listing.Nodes.Lines(Nodes()),
             Shortened(Listing.Groups, Groups(), "groups", row => $"{row?["state"]}" == "started"),
             Shortened(Listing.Services, Services(), "services", row => JsonNode.DeepEquals(row?["up"], row?["servers"])),
+            Section("Held:", [.. _view.Groups.SelectMany(HoldLines)]),
             Section("Copies:", [.. CopyWords.Copies(_view)]),
             Section("Attributes:", [.. CopyWords.Attributes(_view)]),
             Section("Problems:", [.. ProblemLines()], mostLines: 6 * MostRows),
@@ -83,6 +84,9 @@ internal sealed partial class StatusView
         .. lines.Count > mostLines ? [$"  and {lines.Count - mostLines} more: clusterportal status -o yaml"] : Array.Empty<string>(),
     ];
 
+    private static IEnumerable<string> HoldLines(GroupView group) => group.Reports.Where(on => on.Report.IsHeld())
+        .Select(on => $"{group.Name} on {on.Node}{Wording.HoldLeft(on.Report)}");
+
     private JsonObject NodeRow(NodeStatus node)
     {
         var report = _view.ReportOf(node.Name);
@@ -101,7 +105,7 @@ internal sealed partial class StatusView
             },
             ["revision"] = report?.RevisionNumber,
             ["agent"] = report?.AgentVersion,
-            ["groups"] = report?.Groups.Count(g => g.State == GroupState.Started),
+            ["groups"] = report?.Groups.Count(g => g.State == GroupState.Started && !g.IsHeld()),
         };
     }
 
@@ -112,7 +116,7 @@ internal sealed partial class StatusView
         return new JsonObject
         {
             ["name"] = group.Name,
-            ["state"] = active.Count > 0 ? Wording.Of(group.Foremost!.Value.Report.State)
+            ["state"] = active.Count > 0 ? Wording.State(group.Foremost!.Value.Report)
                 : group.Enabled.Disabled ? "disabled"
                 : group.Declared.Unmanaged == true ? "unmanaged"
                 : plan?.WaitingFor is not null ? "waiting"

@@ -16,6 +16,11 @@ internal static class Wording
     public static string Of<T>(T value) where T : struct, Enum =>
         value is OperationState.RolledBack ? "rolled-back" : value.ToString().ToLowerInvariant();
 
+    public static string State(GroupReport group) => group.IsHeld() ? "held" : Of(group.State);
+
+    /// <summary>The end of a line about the group; empty unless it is held.</summary>
+    public static string HoldLeft(GroupReport group) => group.HoldRemainingMs is { } ms ? $" ({ms / 1_000} s left)" : "";
+
     public static string Title(Verdict verdict) => Find($"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("variant")}")
         ?? Find($"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("clients")}")
         ?? Find($"Verdict_{verdict.Word}_Title") ?? verdict.Word;

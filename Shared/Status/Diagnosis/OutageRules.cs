@@ -31,8 +31,12 @@ internal static class OutageRules
             .Where(member => !view.IsUnresponsive(member)).ToList();
         var mayRunUnseen = plan?.WaitingFor is null ? unseen.Count > 0
             : plan.WaitingFor == WaitReasons.Maintenance && unseen.Contains(plan.WaitingOn ?? "", StringComparer.Ordinal);
-        return mayRunUnseen ? null
-            : Handovers.OfGap(view, group, BehindUnheardPeer(view, group, HeldBack(view, plan, Down(view, group, plan, own))));
+        if (mayRunUnseen)
+            return null;
+        var down = BehindUnheardPeer(view, group, HeldBack(view, plan, Down(view, group, plan, own)));
+        if (Holds.Describe(group) is { } hold)
+            return down with { Message = Sentence.Join([down.Message, hold]) };
+        return Handovers.OfGap(view, group, down);
     }
 
     private static Finding BehindUnheardPeer(ClusterView view, GroupView group, Finding down) =>

@@ -149,9 +149,12 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
                 held.Name == group.Name && Runs(cluster[p.Subject], held, byAgent: true))))
         && cluster.Revisions.SelectMany(r => r.Groups).Any(old => old.Name == group.Name && Runs(cluster[p.Subject], old, byAgent: true)));
 
-    /// <param name="byAgent">What a dead agent has left behind, or what is still starting or already stopping, does not count.</param>
+    /// <param name="byAgent">What a dead agent has left behind, or what is starting, held or stopping, does not count.</param>
     private static bool Runs(Machine machine, Group group, bool byAgent) => group.Resources.All(resource => Has(machine, resource))
-        && (!byAgent || (machine.Healthy && machine.Agent!.StateOf(group.Name) == GroupState.Started));
+        && (!byAgent || (machine.Healthy && machine.Agent!.StateOf(group.Name) == GroupState.Started && !IsHeld(machine, group)));
+
+    private static bool IsHeld(Machine machine, Group group) =>
+        machine.Agent!.Report().Groups.Any(report => report.Group == group.Name && report.IsHeld());
 
     private bool IsTwice(Resource resource) => resource is { Exclusive: true, OnEveryMember: false } and not DirectorResource
         && cluster.AllMachines.Count(machine => Has(machine, resource)) > 1;

@@ -162,6 +162,7 @@ public sealed class ReportedFaultTests
             "ServedEvidence: Neighbour Ping Traffic Port HealthPath Check", "TestFailure: Unreachable Refused NoAnswer Error",
         ]),
         ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted", "CopyReport: Replicating NeededStandbys"]),
+        ("The node has lost its lease, which is the fault. PauseTests shows how a hold is told.", ["GroupReport: HoldRemainingMs"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),
         ("It concerns a failure that has not happened. Failover readiness lists it.", ["PlacementReport: Risk"]),
         ("The cut-over shows it, while the cluster has the problem observing.",

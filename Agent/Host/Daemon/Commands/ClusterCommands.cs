@@ -99,8 +99,18 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
             : null;
         // A coordinator that takes no relayed commands learns it from this node's heartbeats.
         result ??= commands.ConfirmFenced(command);
-        return result.Ok ? new ControlResponse(true, $"Confirmed that {target} is off. status shows the result.\n")
-            : new ControlResponse(false, Error: result.Error);
+        if (!result.Ok)
+            return new ControlResponse(false, Error: result.Error);
+        var warning = HoldWarning(target, [own, .. peers.Reports]);
+        return new ControlResponse(true, $"Confirmed that {target} is off. status shows the result.\n", Note: warning);
+    }
+
+    private string? HoldWarning(string? node, IReadOnlyList<NodeReport> reports)
+    {
+        if (node is null || status.Topology is not { } topology)
+            return null;
+        var view = ClusterView.Of(MemberStatus.Of(topology, reports));
+        return Holds.Warning(view, node) is { } warning ? $"warning: {warning}" : null;
     }
 
     private ControlResponse CleanupOn(IReadOnlyList<string> nodes, AgentCommand command, List<string> done, IReadOnlyList<string> silent)

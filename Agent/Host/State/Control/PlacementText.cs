@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -42,10 +43,12 @@ internal static class PlacementText
         }
     }
 
+    public static string DetailOf(GroupReport group) => Wording.HoldLeft(group) + (group.Error is { } error ? ": " + error : "");
+
     private static IEnumerable<string> Elsewhere(NodeReport peer) =>
     [
         .. peer.Groups.Where(g => g.State != GroupState.Stopped || g.Error is not null)
-            .Select(g => $"{g.Group} {g.State.ToString().ToLowerInvariant()} on {peer.Node}{(g.Error is null ? "" : ": " + g.Error)}"),
+            .Select(g => $"{g.Group} {Wording.State(g)} on {peer.Node}{DetailOf(g)}"),
         .. peer.Conditions.Where(c => c.State == ConditionState.Failing)
             .Select(c => c.Kind == ConditionReport.ServedKind ? $"{c.Group} was not served on {peer.Node}: {c.Detail}"
                 : $"{c.Group} condition {c.Name} fails on {peer.Node}: {c.Detail}"),

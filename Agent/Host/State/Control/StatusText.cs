@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -26,12 +27,12 @@ internal static class StatusText
         Line(text, "partition", $"{string.Join(' ', membership.Partition)} ({membership.Votes} of {membership.VotesTotal} votes, {membership.VotesNeeded} needed: partition {(membership.Quorate ? "with" : "WITHOUT")} quorum)");
         Line(text, "coordinator", membership.Coordinator ?? "none");
         Line(text, "lease", membership.MayRun ? string.Create(CultureInfo.InvariantCulture, $"{membership.LeaseRemainingMs:0} ms left")
-            : report.Addresses.Any(a => a.Anycast == true) ? "none: only active-active groups run here" : "none: nothing runs here");
+            : WithoutLease(report));
         Line(text, "watchdog", report.WatchdogMs is { } ms ? $"armed: it resets this machine within {ms / 1_000} s" : "not armed");
         foreach (var peer in report.Peers)
             Line(text, "peer", $"{peer.Node} {(peer.Up ? "up" : "DOWN")}  {string.Join(", ", peer.Paths.Select(p => $"{p.Path} {Word(p.State)}"))}");
         foreach (var group in report.Groups)
-            Line(text, "group", $"{group.Group} {group.State.ToString().ToLowerInvariant()}{(group.Error is { } error ? ": " + error : "")}");
+            Line(text, "group", $"{group.Group} {Wording.State(group)}{PlacementText.DetailOf(group)}");
         foreach (var (name, value) in PlacementText.Of(report, peers, view).Concat(view is null ? [] : ProblemText.Of(view)))
             Line(text, name, value);
         foreach (var (name, value) in view is null ? [] : ServedText.Of(view).Concat(Copies(view)))
@@ -64,6 +65,13 @@ internal static class StatusText
         foreach (var (name, value) in view is null ? [] : ProblemText.Of(view).Concat(ServedText.Of(view)))
             Line(text, name, value);
         return text.ToString();
+    }
+
+    private static string WithoutLease(NodeReport report)
+    {
+        if (report.Groups.Any(Holds.IsHeld))
+            return "none: held services keep running, without their VIPs";
+        return report.Addresses.Any(a => a.Anycast == true) ? "none: only active-active groups run here" : "none: nothing runs here";
     }
 
     private static IEnumerable<(string, string)> Copies(ClusterView view) =>
