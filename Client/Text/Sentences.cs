@@ -20,8 +20,9 @@ public static class Sentences
             data[name] = Particular(localizer, name, value);
         if (data.TryGetValue("more", out var more) && data.TryGetValue("address", out var first))
             data["address"] = $"{first} (+{more})";
+        Words.AddSeconds(kind, data);
         var key = "Event_" + kind;
-        if (particulars.GetValueOrDefault("quorate") == "false")
+        if (Words.IsWithout(kind, particulars))
             key += "_without";
         else if (particulars.GetValueOrDefault("reason") is { } reason && localizer[$"{key}_{reason}"] is { ResourceNotFound: false })
             key += "_" + reason;

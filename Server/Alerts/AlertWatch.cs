@@ -148,10 +148,12 @@ public sealed partial class AlertWatch(
         }
     }
 
-    /// <summary>Events wait for the message of an incident, or of its end, for at most two holds.</summary>
+    /// <summary>Events wait for the message of an incident or of its end, or for the report of a pause, for at most two holds.</summary>
     private async Task QueueEventsAsync(CancellationToken cancellationToken)
     {
-        Guid[] held = [.. _timers.Where(timers => timers.Value.HoldsEvents).Select(timers => timers.Key)];
+        var now = Microseconds.Since1970(time.GetUtcNow());
+        var recovering = live.All.Where(cluster => NetworkPause.MayBeReported(cluster.Events, now)).Select(cluster => cluster.Head.Id);
+        Guid[] held = [.. _timers.Where(timers => timers.Value.HoldsEvents).Select(timers => timers.Key), .. recovering];
         foreach (var id in await deliveries.DueAsync(held, TimeSpan.FromSeconds(2 * _hold), cancellationToken))
         {
             var cluster = live.Find(id);
@@ -173,7 +175,7 @@ public sealed partial class AlertWatch(
             return [];
         var silencing = new Silencing(ClusterView.Of(status), time.GetUtcNow());
         var isDeploying = ClusterView.Of(status) is { Reports.Count: > 0 } view && Deployment.IsFirst(view, cluster.FirstStarts);
-        var isStart = events.ToLookup(e => e.Kind == EventKind.GroupStarted);
+        var isStart = events.Where(e => !AlertingEvents.IsAlertedPause(e, cluster.Events)).ToLookup(e => e.Kind == EventKind.GroupStarted);
         return silencing.CoversCluster || isDeploying ? [] :
         [
             .. new FailoverNotices(words).Of(Arrival.Of([.. isStart[true]], cluster.Events, status.Topology), status, silencing),

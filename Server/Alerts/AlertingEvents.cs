@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
@@ -13,7 +14,7 @@ public static class AlertingEvents
     internal static readonly FrozenSet<string> Kinds = FrozenSet.ToFrozenSet(
         [
             EventKind.GroupStarted, EventKind.FallbackOn, EventKind.FallbackOff, EventKind.PoolLow, EventKind.PoolRestored,
-            EventKind.CertificateEnding, EventKind.FenceDeviceDistrusted,
+            EventKind.CertificateEnding, EventKind.FenceDeviceDistrusted, EventKind.NetworkPaused,
         ],
         StringComparer.Ordinal);
 
@@ -29,4 +30,13 @@ public static class AlertingEvents
 
     /// <summary>Whether it takes the node's clock to decide: by the portal's, the event does not look new.</summary>
     public static bool IsInDoubt(NodeEvent e) => Kinds.Contains(e.Kind) && (DateTimeOffset.UtcNow - e.At).Duration() >= Oldest;
+
+    /// <summary>A long pause has opened an alert. Its report is news only if something has moved.</summary>
+    internal static bool IsAlertedPause(ClusterEvent e, IEnumerable<ClusterEvent> history)
+    {
+        if (e.Kind != EventKind.NetworkPaused || e.Said("groups") is { Length: > 0 })
+            return false;
+        var opened = history.Where(other => other.Kind == EventKind.AlertOpened).Where(new NetworkPause(e).Includes);
+        return opened.Any(alert => alert.Said("reason") is ProblemCode.NoQuorum or ProblemCode.GroupDown or ProblemCode.ClusterSilent);
+    }
 }

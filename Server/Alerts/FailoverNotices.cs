@@ -11,6 +11,7 @@ internal sealed class FailoverNotices(IAlertWording words)
     private const int MostNames = 5;
 
     public IEnumerable<Notice> Of(IEnumerable<Arrival> arrivals, ClusterStatus status, Silencing silencing) => arrivals
+        .Where(a => a.Pause is null) // the notice of the pause names what has moved
         .Where(a => IsNews(a, status) && !silencing.Covers(a.Story.From) && (a.IsFault || !silencing.Covers(a.Story.To)))
         .GroupBy(a => (a.Story.From, a.Story.To, a.Story.Cause, a.Turn)).Select(together => Of([.. together], status));
 
@@ -27,8 +28,9 @@ internal sealed class FailoverNotices(IAlertWording words)
         var (first, story, groups) = (together[0], together[0].Story, together.ConvertAll(a => a.Story.Group));
         var addresses = together.SelectMany(a => a.Story.Addresses).ToList();
         var what = (groups.Count == 1 ? "Group " : "Groups ") + Some(groups) + (addresses.Count > 0 ? $" ({Some(addresses)})" : "");
+        var cameBack = together.TrueForAll(a => a.WasHeld) ? "resumed" : "restarted";
         var (kind, summary) = story.From == story.To
-            ? ("restart", $"{what} restarted on {story.To}.")
+            ? ("restart", $"{what} {cameBack} on {story.To}.")
             : ("failover", $"{what} moved from {story.From ?? "another node"} to {story.To}.");
         var severity = IsUnplanned(first) ? Notice.Warning : Notice.Info;
         var id = FormattableString.Invariant($"{cluster}/{kind}/{first.Started.Id}");

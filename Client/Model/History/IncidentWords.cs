@@ -12,6 +12,7 @@ public static class IncidentWords
         { MoveCause: { } move } => words.Word("Cause", move),
         { Code: ProblemCode.ServiceDead } => words.Say("Incident_NoServer"),
         { Code: ProblemCode.ServerDown } => words.Say("Incident_ServerDown"),
+        { Code: EventKind.NetworkPaused } => words.Say("Incident_NetworkPause"),
         { Code: OutageCause.Probe } => words.Say("Incident_NoAnswer"),
         _ => words.Say("Incident_Outage"),
     };

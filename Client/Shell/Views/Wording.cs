@@ -65,7 +65,8 @@ internal static class Wording
     public static string Event(ClusterEvent happened)
     {
         var data = new Dictionary<string, string>(happened.Data, StringComparer.Ordinal);
-        var variant = data.GetValueOrDefault("quorate") == "false" ? "without" : data.GetValueOrDefault("reason");
+        var variant = Words.IsWithout(happened.Kind, data) ? "without" : data.GetValueOrDefault("reason");
+        Words.AddSeconds(happened.Kind, data);
         data.TryAdd("node", happened.Node);
         if (data.TryGetValue("reason", out var reason))
             data["reason"] = Reason(reason);

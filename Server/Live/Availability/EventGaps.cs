@@ -29,7 +29,7 @@ internal sealed class EventGaps
     {
         if (!ReferenceEquals(history, _history))
         {
-            var ends = history.Where(e => e.Kind is EventKind.GroupStarted or EventKind.ClientGapEnded).ToList();
+            var ends = history.Where(e => e.Kind is EventKind.GroupStarted or EventKind.ClientGapEnded or EventKind.NetworkPaused).ToList();
             foreach (var end in ends.Where(e => !_known.Contains(e.Id)))
                 _waiting.Enqueue((end, now));
             (_history, _known) = (history, [.. ends.Select(e => e.Id)]);
@@ -62,6 +62,14 @@ internal sealed class EventGaps
         return new(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
     }
 
+    private static OutageCause CauseOf(Arrival arrival)
+    {
+        if (arrival.Pause is not { } pause)
+            return CauseOf(arrival.Story);
+        var message = Sentence.Text(pause.Describe());
+        return arrival.WasOnlyPaused ? new(EventKind.NetworkPaused, message) : CauseOf(arrival.Story) with { Message = message };
+    }
+
     /// <summary>How far a node's clock is behind the portal's.</summary>
     private static TimeSpan Behind(ClusterStatus status, string name)
     {
@@ -72,6 +80,10 @@ internal sealed class EventGaps
     private static List<AvailabilitySpan> Of(List<ClusterEvent> ends, IReadOnlyList<ClusterEvent> history, ClusterStatus status)
     {
         var starts = ends.FindAll(e => e.Kind == EventKind.GroupStarted);
+
+        // These were stored as failovers before the pause was reported.
+        foreach (var pause in ends.Where(e => e.Kind == EventKind.NetworkPaused).Select(report => new NetworkPause(report)))
+            starts.AddRange(history.Where(e => e.Kind == EventKind.GroupStarted && pause.Includes(e)));
         var topology = EnabledResources.Of(status.Topology);
         List<(ClusterEvent Gap, ClusterEvent? Start, IEnumerable<AvailabilitySpan> Spans)> probed = [];
         foreach (var gap in ends.Where(e => e.Kind == EventKind.ClientGapEnded))
@@ -109,13 +121,13 @@ internal sealed class EventGaps
         var ms = story.DowntimeMs ?? 0;
         if (story.Cause == OrderCause.FirstStart || Downtime.MayBeOnPurpose(story.Cause, story.From == story.To, ms))
             return [];
-        return Spans(status, arrival.Started, arrival.GapEnded ?? arrival.Started, ms, CauseOf(story),
+        return Spans(status, arrival.Started, arrival.GapEnded ?? arrival.Started, ms, CauseOf(arrival),
             [(SubjectKind.Group, group.Name), .. Services(topology, group).Select(service => (SubjectKind.Service, service.Name))])
             .Select(span => span with
             {
                 IsMeasured = story.ClientGapMs is not null,
                 DowntimeBound = story.DowntimeBound,
-                FailoverId = story.Id,
+                FailoverId = arrival.WasOnlyPaused ? null : story.Id,
             });
     }
 

@@ -68,17 +68,19 @@ internal static class Incidents
         return pause < Neighbouring && !Differs(gap, earlier);
     }
 
-    private static bool IsFailover(SpanRun gap) => gap.Spans.Exists(span => span.Cause!.Code == OutageCause.Failover);
+    private static bool IsFailover(SpanRun gap) => gap.Spans.Exists(EndsWithStart);
+
+    private static bool EndsWithStart(AvailabilitySpan span) => span.Cause!.Code is OutageCause.Failover or EventKind.NetworkPaused;
 
     private static bool IsProbed(SpanRun gap) => gap.Spans.Exists(span => span.IsMeasured);
 
     private static bool IsGapBeside(Incident gap, Incident move) =>
-        gap is { FailoverId: null, Measured: true } && move.FailoverId is not null;
+        gap is { FailoverId: null, Measured: true, Cause.Code: not EventKind.NetworkPaused } && move.FailoverId is not null;
 
     /// <summary>The record of the move, if it covers all that the status showed; otherwise all spans.</summary>
     private static List<AvailabilitySpan> Counted(List<AvailabilitySpan> spans)
     {
-        if (spans.FindAll(span => span.Cause!.Code == OutageCause.Failover) is not [{ Length.Ticks: > 0 } move])
+        if (spans.FindAll(EndsWithStart) is not [{ Length.Ticks: > 0 } move])
             return spans;
         return spans.TrueForAll(span => span.IsFromEvents || (span.From >= move.From && span.To <= move.To)) ? [move] : spans;
     }
@@ -145,6 +147,9 @@ internal static class Incidents
         // A problem that lasted for half of a long outage says more than the move that ended it. A probe knows no cause.
         var lead = spans.MaxBy(span => (span.Cause!.Code != OutageCause.Probe,
             span.Length * (span.IsFromEvents || span.Length <= CountedSpans.Blur ? 1 : 2), span.IsFromEvents))!;
+
+        // The lost quorum that the status showed meanwhile was only a symptom.
+        lead = spans.Find(span => span.Cause!.Code == EventKind.NetworkPaused && span.Length + CountedSpans.Blur >= lead.Length) ?? lead;
         var move = spans.Where(span => span.Cause!.Code == OutageCause.Failover
             && (span.Length * 2 >= lead.Length || (span.To - lead.To).Duration() <= CountedSpans.Blur)).MaxBy(span => span.Length);
         return new(from, lead.Cause! with { MoveCause = move?.Cause!.MoveCause ?? lead.Cause.MoveCause })

@@ -15,6 +15,15 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
     /// <value>The condition that had failed on the former owner, if that is the cause.</value>
     public ClusterEvent? FailedCondition { get; init; }
 
+    /// <value>The pause of the network that explains it, if any.</value>
+    public NetworkPause? Pause { get; init; }
+
+    /// <value>It is no failover: only its VIPs were gone during that pause.</value>
+    public bool WasOnlyPaused { get; init; }
+
+    /// <value>The former owner had kept its services running.</value>
+    public bool WasHeld { get; init; }
+
     /// <summary>Oldest first. Clones do not move, and are left out.</summary>
     public static IEnumerable<Arrival> Of(IReadOnlyList<ClusterEvent> starts, IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
     {
@@ -34,8 +43,12 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
     private static Arrival Of(Scene scene, ClusterEvent started, int turn)
     {
         var story = FailoverStories.Tell(scene, scene.History[^1].Order);
+        var pause = NetworkPause.Of(scene);
         return new(started, turn, story)
         {
+            Pause = pause,
+            WasOnlyPaused = scene.IsResumed && pause is not null,
+            WasHeld = scene.Departure.IsHeld,
             GapEnded = scene.GapEnded,
             FailedCondition = story.Cause != OrderCause.Condition ? null : scene.History.Take(scene.Move.Floor..scene.Move.Begin)
                 .LastOrDefault(e => e.Kind == EventKind.ConditionFailed && e.Node == story.From

@@ -33,7 +33,8 @@ internal sealed class Departure
         // In maintenance a group may outlast its lease.
         var isLeftAlone = group.Unmanaged == true || topology.Nodes.Any(node => node.Name == _owner && node.Maintenance);
         var needsLease = move.To is not null || !isLeftAlone;
-        Stop = _ownWords.Find(e => IsStop(e) || (needsLease && IsLeaseLost(e)));
+        var losesNothingInHold = !group.Resources.Any(resource => resource.Has(ResourceTraits.NetworkOnly));
+        Stop = _ownWords.Find(e => IsStop(e) || (needsLease && IsLeaseLost(e) && !(losesNothingInHold && IsBridgedByHold(e))));
         Proof = Events.Find(e => e.Id == Stop?.Id || IsOrder(e));
         HasBegun = Stop is not null || move.To is not null || Events.Exists(e => e.Is(EventKind.GroupStarting, "group", _group));
         if (Silence.Of(AboutOwner(move, topology), (Stop ?? Reboot)?.Order ?? long.MaxValue, topology.Timing) is not { } silence)
@@ -68,6 +69,9 @@ internal sealed class Departure
 
     /// <value>The silence in which the group left, if there was one.</value>
     public Silence? Silence { get; }
+
+    /// <value>The owner has lost its lease, but has stopped none of the services.</value>
+    public bool IsHeld => Reboot is null && _ownWords.Exists(IsHold) && !_ownWords.Exists(IsStop);
 
     /// <value>The owner was running, and served until it lost its lease.</value>
     public bool WasCutOff => WasReachable && Stop?.Kind == EventKind.LeaseLost;
@@ -141,6 +145,15 @@ internal sealed class Departure
         e.Kind is EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupInterrupted && e.Said("group") == _group;
 
     private bool IsLeaseLost(ClusterEvent e) => e.Kind == EventKind.LeaseLost && e.List("groups").Contains(_group, StringComparer.Ordinal);
+
+    private bool IsHold(ClusterEvent e) => e.Is(EventKind.GroupHeld, "group", _group);
+
+    /// <summary>The services ran on until the next lease, or until the owner's last word.</summary>
+    private bool IsBridgedByHold(ClusterEvent leaseLost)
+    {
+        var withoutLease = _ownWords.SkipWhile(e => e.Id != leaseLost.Id).TakeWhile(e => e.Kind != EventKind.LeaseGained).ToList();
+        return withoutLease.Exists(IsHold) && !withoutLease.Exists(IsStop);
+    }
 
     /// <summary>The owner kept the group for longer than a lease, so other peers must have gone on hearing it.</summary>
     private bool HasOutlasted(Silence silence, ClusterEvent? left)

@@ -22,13 +22,15 @@ public static class FailoverStories
         var presence = new Presence(history, topology);
         return [.. topology.Groups.Where(group => !group.OnEveryMember)
             .SelectMany(group => Scene.Of(group, history, presence, topology))
-            .Where(scene => !IsNoMove(scene.Group, scene.Move))
+            .Where(scene => !IsNoMove(scene.Group, scene.Move) && !WasOnlyPaused(scene))
             .OrderByDescending(scene => scene.First.Order)
             .Select(scene => Tell(scene, now))];
     }
 
     /// <summary>Stopped because it was declared so: nothing is to come.</summary>
     private static bool IsNoMove(Group group, Move move) => group.Disabled && move.To is null;
+
+    private static bool WasOnlyPaused(Scene scene) => scene.IsResumed && NetworkPause.Of(scene) is not null;
 
     internal static FailoverStory Tell(Scene scene, long now)
     {

@@ -40,7 +40,7 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
                     hasStopped = false;
                     break;
                 case EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupFailed or EventKind.AgentStarted
-                    or EventKind.GroupInterrupted:
+                    or EventKind.GroupInterrupted or EventKind.GroupHeld:
                     if (e.Kind != EventKind.GroupFailed)
                         notRunning.Add(e.Node);
                     hasStopped |= e.Node == next.From && e.Kind != EventKind.GroupFailed;
@@ -58,6 +58,7 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
         bool Matters(ClusterEvent e) => e.Kind switch
         {
             EventKind.AgentStarted => hasVips && reboots.Includes(e),
+            EventKind.GroupHeld => hasVips && e.Said("group") == group.Name,
             EventKind.OrderGiven or EventKind.GroupStarting or EventKind.GroupStarted or EventKind.GroupStopping
                 or EventKind.GroupRestarting or EventKind.GroupInterrupted or EventKind.GroupFailed => e.Said("group") == group.Name,
             _ => false,
@@ -70,7 +71,7 @@ internal sealed record Move(int Floor, int Begin, int? Started, string? From, st
     private static string? FormerOwner(string group, ClusterEvent[] before)
     {
         before = [.. before.TakeWhile(e => !e.Is(EventKind.GroupStarting, "group", group))];
-        if (Array.FindLast(before, e => e.Is(EventKind.GroupStopping, "group", group)) is { } stop)
+        if (Array.FindLast(before, e => e.Kind is EventKind.GroupStopping or EventKind.GroupHeld && e.Said("group") == group) is { } stop)
             return stop.Node;
         var order = Array.FindLast(before, e => e.Is(EventKind.OrderGiven, "group", group));
         if (order is null || order.Said("cause") == OrderCause.FirstStart)

@@ -23,6 +23,10 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
 
     public ClusterEvent? Started => Move.Started is { } at ? History[at] : null;
 
+    /// <value>Its owner has only set its VIPs again: no service has stopped.</value>
+    public bool IsResumed => Move.To == Move.From
+        && (Departure.IsHeld || Group.Resources.All(resource => resource.Has(ResourceTraits.NetworkOnly)));
+
     public required Presence Presence { get; init; }
 
     public required Reboots Reboots { get; init; }

@@ -50,7 +50,7 @@ internal sealed class Vacancy
         if (e.Kind == EventKind.NodeFenced && e.Said("target") is { } fenced)
             On(fenced).MayServe = false;
         else if (_scene.Reboots.Includes(e))
-            _copies.GetValueOrDefault(e.Node)?.Reboot();
+            _copies.GetValueOrDefault(e.Node)?.LoseVips();
         else if (e.Kind == EventKind.GateOpened && On(e.Node).IsStarting && IsOwnVip(e))
             On(e.Node).OpenVip(completes: _scene.Group.Resources is [.., { EndsWithLease: true }]);
         else if (e.Said("group") == _scene.Group.Name)
@@ -69,6 +69,9 @@ internal sealed class Vacancy
             case EventKind.GroupStarted or EventKind.CopyFound:
                 ForgetTheDead(e);
                 _copies[e.Node] = new() { MayServe = true, HasVips = copy.HasVips, StartedAt = at };
+                break;
+            case EventKind.GroupHeld:
+                copy.LoseVips();
                 break;
             case EventKind.GroupFailed:
                 copy.HasFailed = true;
@@ -111,7 +114,7 @@ internal sealed class Vacancy
     /// <summary>The group on one node.</summary>
     private sealed class Copy
     {
-        /// <summary>Programs outlive their agent, so that the next start may need only the VIPs.</summary>
+        /// <summary>Programs outlive their agent and its lease, so that the next start may need only the VIPs.</summary>
         private bool _mayHavePrograms;
 
         public bool MayServe { get; set; }
@@ -125,7 +128,7 @@ internal sealed class Vacancy
         /// <value>An index into the history.</value>
         public int StartedAt { get; init; }
 
-        public void Reboot()
+        public void LoseVips()
         {
             _mayHavePrograms |= HasVips || IsStarting;
             IsStarting = false;

@@ -1,0 +1,58 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Live.Failovers;
+
+/// <summary>A time in which the nodes did not hear each other. It explains the stops and starts that would look like failovers.</summary>
+/// <param name="Report">Comes some seconds after the end, when the groups are back.</param>
+internal sealed record NetworkPause(ClusterEvent Report)
+{
+    private const long ReportedWithinMicroseconds = 8_000_000;
+
+    private double DurationMs => Report.Number("durationMs") ?? 0;
+
+    /// <summary>The pause in which a group left its owner, if any.</summary>
+    public static NetworkPause? Of(Scene scene)
+    {
+        if (scene.Departure is not { Stop: { } stop, Reboot: null } || Downtime.IsPlanned(scene.Trouble.Cause))
+            return null;
+        if (scene.History.FirstOrDefault(e => e.Kind == EventKind.NetworkPaused && e.Order >= stop.Order) is not { } report)
+            return null;
+        var pause = new NetworkPause(report);
+        var isExplained = pause.Names(scene.Group.Name) || scene.IsResumed;
+        return isExplained && pause.Includes(stop) ? pause : null;
+    }
+
+    /// <summary>A node has just regained its lease, so a report may still come.</summary>
+    /// <param name="history">Oldest first.</param>
+    /// <param name="now">As <see cref="NodeEvent.Order"/>.</param>
+    public static bool MayBeReported(IReadOnlyList<ClusterEvent> history, long now)
+    {
+        for (var i = history.Count - 1; i >= 0 && Math.Abs((double)now - history[i].Order) < ReportedWithinMicroseconds; i--)
+        {
+            if (history[i].Kind == EventKind.NetworkPaused)
+                return false;
+            if (history[i].Kind == EventKind.LeaseGained && HadLostLease(history[i].Node, history.Take(i)))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>It happened in the pause, or in the recovery from it.</summary>
+    public bool Includes(ClusterEvent e) =>
+        e.Order <= Report.Order && e.Order >= Report.Order - ReportedWithinMicroseconds - (DurationMs * 1_000);
+
+    /// <summary>The group has moved or restarted.</summary>
+    public bool Names(string group) => Report.List("groups").Contains(group, StringComparer.Ordinal);
+
+    public Sentence Describe()
+    {
+        var seconds = (long)Math.Max(1, Math.Round(DurationMs / 1_000));
+        if (Report.Said("groups") is { Length: > 0 } groups)
+            return $"The network paused for {seconds} s. Moved or restarted: {groups}.";
+        return $"The network paused for {seconds} s. Nothing moved.";
+    }
+
+    private static bool HadLostLease(string node, IEnumerable<ClusterEvent> earlier) =>
+        earlier.LastOrDefault(e => e.Node == node && e.Kind is EventKind.LeaseLost or EventKind.AgentStarted)?.Kind == EventKind.LeaseLost;
+}
