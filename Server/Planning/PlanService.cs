@@ -34,7 +34,7 @@ public sealed class PlanService(
         if (target.Error is { } error)
             return new(null, error);
         var (there, topology) = target.Value!;
-        var plan = new TopologyPlan(ProblemLimits.First(TopologyRules.Check(topology)),
+        var plan = new TopologyPlan(ProblemLimits.First([.. TopologyRules.Check(topology), .. target.Value.Warnings]),
             TopologyDiff.Compute(there.Head.Topology, topology, there.Head.MarksSince(number)));
         if (TopologyRules.Forbid(plan.Problems) || plan.Changes.Count == 0)
             return Answers.Ok(plan);

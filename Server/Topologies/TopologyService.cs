@@ -27,7 +27,10 @@ public sealed record TopologyEdit(Actor By, string Cluster, ClusterTopology Topo
     public long? Restores { get; init; }
 }
 
-internal sealed record PreparedEdit(LiveCluster Cluster, ClusterTopology Topology);
+internal sealed record PreparedEdit(LiveCluster Cluster, ClusterTopology Topology)
+{
+    public IReadOnlyList<ValidationProblem> Warnings { get; init; } = [];
+}
 
 /// <summary>Reads and changes what is declared. A change is validated as a whole and is a new revision, or it is nothing.</summary>
 public sealed class TopologyService(RevisionStore store, LiveClusters live, ClusterLoader loader, TimeProvider time)
@@ -163,7 +166,8 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             return Answers.Not<PreparedEdit>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {number}.");
         var previous = await store.FindAsync(head.Id, head.Revision.Number - 1, cancellationToken) ?? old;
         var target = SecretMark.AddTo(old.Topology, head.MarksSince(number));
-        return Answers.Ok(new PreparedEdit(there, RollbackTarget.Of(target, head.Topology, previous.Topology)));
+        var meant = RollbackTarget.Of(target, head.Topology, previous.Topology);
+        return Answers.Ok(new PreparedEdit(there, meant) { Warnings = [.. RollbackTarget.WorkWarnings(target, meant, head.Topology)] });
     }
 
     public async Task<Answer<bool>> DeleteAsync(Actor actor, string cluster, string etag, bool force, CancellationToken cancellationToken)

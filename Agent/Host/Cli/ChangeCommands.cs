@@ -66,7 +66,10 @@ internal static class ChangeCommands
                 ? Find(session.State, named) ?? session.History.Ancestor(named) ?? throw Missing(session.State, named)
                 : previous ?? throw new AgentException("No member that answers has the previous revision. Name another, or use apply.");
             await WarnOfHarmAsync(session, session.Args.GetValue(number));
-            await session.ApplyAsync(RollbackTarget.Of(target, session.Topology, previous ?? target));
+            var meant = RollbackTarget.Of(target, session.Topology, previous ?? target);
+            foreach (var warning in RollbackTarget.WorkWarnings(target, meant, session.Topology))
+                Terminal.Note($"warning: {warning.Message}");
+            await session.ApplyAsync(meant);
             if (!session.IsDryRun)
                 session.Bases.ForgetApplied();
         });

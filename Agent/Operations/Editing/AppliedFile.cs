@@ -49,9 +49,12 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
 
     /// <summary>Names the work that goes on although the file does not have it. No diff shows that.</summary>
     /// <param name="meant">From <see cref="ApplyTo"/> or <see cref="RestoreTo"/>, which keep the order of the lists.</param>
-    public IEnumerable<ValidationProblem> Kept(ClusterTopology meant)
+    public IEnumerable<ValidationProblem> Kept(ClusterTopology meant) => Kept(Written, meant);
+
+    /// <summary>The same for any topology that was asked for, such as an earlier revision.</summary>
+    public static IEnumerable<ValidationProblem> Kept(ClusterTopology asked, ClusterTopology meant)
     {
-        foreach (var (written, node) in Written.Nodes.Zip(meant.Nodes))
+        foreach (var (written, node) in asked.Nodes.Zip(meant.Nodes))
         {
             if (node.OutOfService is not null && written.OutOfService is null)
                 yield return Warning(OperationKind.OutOfService, $"{node.Name} stays out of service. To end that, use in-service.");
@@ -60,7 +63,7 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
         }
 
         var drainedWithNode = meant.Nodes.SelectMany(node => node.OutOfService?.Drained ?? []).ToHashSet(StringComparer.Ordinal);
-        foreach (var (written, one) in ServiceServer.All(Written).Zip(ServiceServer.All(meant)))
+        foreach (var (written, one) in ServiceServer.All(asked).Zip(ServiceServer.All(meant)))
         {
             if (one.Server.Drain && !written.Server.Drain && !drainedWithNode.Contains(one.Name))
                 yield return Warning(OperationKind.Drain, $"{one.Name} stays drained. To end that, use undrain.");

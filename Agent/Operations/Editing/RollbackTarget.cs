@@ -22,6 +22,11 @@ internal static class RollbackTarget
         return CanonicalJson.Write(kept) == now && CanonicalJson.Write(WithState(previous, current)) == now ? old : kept;
     }
 
+    /// <summary>The nodes that the rollback returns to service, and the work that goes on although the old revision lacks it.</summary>
+    /// <param name="meant">From <see cref="Of"/>.</param>
+    public static IEnumerable<ValidationProblem> WorkWarnings(ClusterTopology old, ClusterTopology meant, ClusterTopology current) =>
+        AppliedFile.Returned(meant, current).Concat(AppliedFile.Kept(old, meant));
+
     /// <summary>After an automatic rollback the previous revision is the harmful one, and an operator may not have noticed.</summary>
     public static IEnumerable<Sentence> Warnings(long revision, IEnumerable<ClusterEvent> events) => events
         .Where(e => e.Kind == EventKind.RevisionRolledBack)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -63,6 +64,27 @@ public sealed class RollbackTests(PortalFixture portal)
 
         await RollBackAsync(1);
         Assert.Empty(TopologyDiff.Compute(_topology, Newest));
+    }
+
+    [Fact]
+    public async Task The_plan_of_a_rollback_names_the_node_that_it_returns_or_the_work_that_it_keeps()
+    {
+        await portal.CreateAsync(_topology);
+        await ChangeAsync(now => ServiceEdits.TakeOut(Drained(now, servers: 1), "lb2"));
+        Assert.Contains((await PlanAsync(1)).Problems, problem => problem.Code == OperationKind.InService);
+
+        await ChangeAsync(now => now with { Description = "new" });
+        await ChangeAsync(now => now with { Description = null });
+        var plan = await PlanAsync(1);
+        Assert.Empty(plan.Changes);
+        Assert.Equal([OperationKind.OutOfService, OperationKind.Drain], plan.Problems.Where(p => p.Pointer == "").Select(p => p.Code));
+    }
+
+    private async Task<TopologyPlan> PlanAsync(int revision)
+    {
+        using var admin = portal.Admin();
+        using var planned = await admin.PostAsync($"/api/v1/clusters/{_topology.Name}/revisions/{revision}/rollback?dryRun=true", null);
+        return (await planned.Content.ReadFromJsonAsync<TopologyPlan>())!;
     }
 
     private static ClusterTopology WithoutVote(ClusterTopology topology, string name) =>
