@@ -176,9 +176,11 @@ public sealed partial class AlertWatch(
         var silencing = new Silencing(ClusterView.Of(status), time.GetUtcNow());
         var isDeploying = ClusterView.Of(status) is { Reports.Count: > 0 } view && Deployment.IsFirst(view, cluster.FirstStarts);
         var isStart = events.Where(e => !AlertingEvents.IsAlertedPause(e, cluster.Events)).ToLookup(e => e.Kind == EventKind.GroupStarted);
+        var arrivals = Arrival.Of([.. isStart[true]], cluster.Events, status.Topology)
+            .Where(arrival => !AlertingEvents.IsToldByPause(arrival, cluster.Events));
         return silencing.CoversCluster || isDeploying ? [] :
         [
-            .. new FailoverNotices(words).Of(Arrival.Of([.. isStart[true]], cluster.Events, status.Topology), status, silencing),
+            .. new FailoverNotices(words).Of(arrivals, status, silencing),
             .. new EventNotices(words, ClusterView.Of(status)).Of(isStart[false], earlier),
         ];
     };

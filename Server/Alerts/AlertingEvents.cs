@@ -31,12 +31,16 @@ public static class AlertingEvents
     /// <summary>Whether it takes the node's clock to decide: by the portal's, the event does not look new.</summary>
     public static bool IsInDoubt(NodeEvent e) => Kinds.Contains(e.Kind) && (DateTimeOffset.UtcNow - e.At).Duration() >= Oldest;
 
-    /// <summary>A long pause has opened an alert. Its report is news only if something has moved.</summary>
+    /// <summary>A long pause has opened an alert, so its report is no news.</summary>
     internal static bool IsAlertedPause(ClusterEvent e, IEnumerable<ClusterEvent> history)
     {
-        if (e.Kind != EventKind.NetworkPaused || e.Said("groups") is { Length: > 0 })
+        if (e.Kind != EventKind.NetworkPaused)
             return false;
         var opened = history.Where(other => other.Kind == EventKind.AlertOpened).Where(new NetworkPause(e).Includes);
         return opened.Any(alert => alert.Said("reason") is ProblemCode.NoQuorum or ProblemCode.GroupDown or ProblemCode.ClusterSilent);
     }
+
+    /// <summary>The report of a pause names what has moved or restarted. An alert that was sent in its place could name no move.</summary>
+    internal static bool IsToldByPause(Arrival arrival, IEnumerable<ClusterEvent> history) =>
+        arrival.Pause is { } pause && (arrival.Story.From == arrival.Story.To || !IsAlertedPause(pause.Report, history));
 }

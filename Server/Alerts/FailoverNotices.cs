@@ -11,7 +11,6 @@ internal sealed class FailoverNotices(IAlertWording words)
     private const int MostNames = 5;
 
     public IEnumerable<Notice> Of(IEnumerable<Arrival> arrivals, ClusterStatus status, Silencing silencing) => arrivals
-        .Where(a => a.Pause is null) // the notice of the pause names what has moved
         .Where(a => IsNews(a, status) && !silencing.Covers(a.Story.From) && (a.IsFault || !silencing.Covers(a.Story.To)))
         .GroupBy(a => (a.Story.From, a.Story.To, a.Story.Cause, a.Turn)).Select(together => Of([.. together], status));
 

@@ -22,6 +22,7 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
           ended_at = CASE WHEN s.id < 0 THEN s.started_at + (excluded.ended_at - excluded.started_at) ELSE excluded.ended_at END
         WHERE s.id > 0 OR excluded.ended_at - excluded.started_at > s.ended_at - s.started_at
           OR (excluded.cause LIKE '%"measured":true%' AND s.cause NOT LIKE '%"measured":true%')
+          OR (excluded.cause LIKE '%"pause.%' AND s.cause NOT LIKE '%"pause.%') -- by its message key: a pause is reported after its gaps
         """;
 
     // A long served span is cut at the same time as the rest, or it would cover the outages that are deleted.
