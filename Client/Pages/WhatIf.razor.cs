@@ -39,6 +39,8 @@ public sealed partial class WhatIf
 
     private Task ClearAsync() => Ask(_scenario.Clear);
 
+    private Task RebootSwitchAsync(int? seconds) => Ask(() => _scenario.SwitchRebootSeconds = seconds);
+
     /// <summary>Answers that were overtaken by a newer question are left aside.</summary>
     private async Task Ask(Action change)
     {

@@ -15,7 +15,8 @@ public static class WhatIfApi
         var cluster = api.MapGroup("/clusters/{cluster}").WithTags("What if");
         cluster.MapPost("/preview", Preview).WithSummary("Predict the effect of a failure or a change").RequireAuthorization(Roles.Viewer)
             .WithMetadata(new ChangesNothing())
-            .WithDescription("Runs the agents' logic from the current state with lost nodes, cut links, failed real servers or another topology. Changes nothing.")
+            .WithDescription("Runs the agents' logic from the current state with lost nodes, cut links, a rebooting switch, "
+                + "failed real servers or another topology. Changes nothing.")
             .WithMetadata(new BodyExample("""{ "nodesLost": ["lvs-master"], "cuts": [], "seconds": 60 }"""));
         cluster.MapGet("/readiness", Readiness).WithSummary("Whether the cluster would survive any single failure")
             .WithDescription("Simulates the loss of each node and heartbeat path, and gives a remedy for each risk. Changes nothing.")

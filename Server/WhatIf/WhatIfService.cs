@@ -23,6 +23,9 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
             return Answers.NoCluster<WhatIfAnswer>(cluster);
         if (question.Seconds is < 1 or > MostSeconds)
             return Invalid("/seconds", "out-of-range", $"seconds must be from 1 to {MostSeconds}.");
+        if (question.SwitchRebootSeconds is < 1 or > WhatIfQuestion.MostSwitchRebootSeconds)
+            return Invalid("/switchRebootSeconds", "out-of-range",
+                $"A switch can reboot for 1 to {WhatIfQuestion.MostSwitchRebootSeconds} seconds.");
         if (FaultNames.UnknownNode(there.Head.Topology, question) is { } unknown)
             return new(null, unknown);
         ClusterTopology? draft = null;

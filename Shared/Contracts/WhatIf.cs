@@ -3,6 +3,8 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>What would happen if: all of it at once, from how the cluster stands now.</summary>
 public sealed record WhatIfQuestion
 {
+    public const int MostSwitchRebootSeconds = 600;
+
     /// <value>Nodes that lose their power.</value>
     public IReadOnlyList<string> NodesLost { get; set; } = [];
 
@@ -14,6 +16,9 @@ public sealed record WhatIfQuestion
 
     /// <value>Ping groups that a node no longer reaches. All others stay as they are now.</value>
     public IReadOnlyList<PingLoss> PingsLost { get; set; } = [];
+
+    /// <value>A switch reboots: every network link of every node is down for this long, at most 600. The look ahead follows it.</value>
+    public int? SwitchRebootSeconds { get; init; }
 
     /// <value>A topology to use instead of the newest revision's, as JSON text.</value>
     public string? Document { get; init; }

@@ -12,9 +12,10 @@ namespace ClusterPortal.Agent.Operations.WhatIf;
 /// </summary>
 internal static class KnownConditions
 {
+    /// <param name="played">What the prediction itself causes, and ends again.</param>
     public static ConditionsChanged Of(
         ClusterView view, string node, IReadOnlyList<ConditionReport> reported, ClusterTopology before, ClusterTopology after,
-        IEnumerable<ConditionReport>? tried = null)
+        IEnumerable<ConditionReport>? tried = null, IEnumerable<ConditionReport>? played = null)
     {
         var known = Unchanged([.. reported.Select(one => OnceStarted(view, view.ReportOf(node)!, one))], before, after).ToList();
         known.AddRange([.. (tried ?? []).ExceptBy(known.Select(one => (one.Group, one.Name)), one => (one.Group, one.Name))]);
@@ -27,7 +28,8 @@ internal static class KnownConditions
                       select new ConditionReport
                       { Group = declared.Name, Name = condition.Name, Kind = "", State = default, Weight = weight };
         return new(Eligibility.Of(after, known.Concat(untried)
-            .Select(one => one with { State = ConditionState.Passing }))); // a pending one would hold the prediction up for ever
+            .Select(one => one with { State = ConditionState.Passing }) // a pending one would hold the prediction up for ever
+            .Concat(played ?? [])));
     }
 
     /// <summary>A result holds for each group that has the same declaration afterwards, such as a renamed one.</summary>

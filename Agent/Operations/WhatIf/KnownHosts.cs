@@ -25,7 +25,16 @@ internal sealed class KnownHosts
             .Where(group => group is { RunsUpTo: not null, Error: not null, FailCount: 0 }).Select(group => group.FailedResource)
             .ToHashSet(StringComparer.Ordinal);
         _failing = [.. topology.Groups.SelectMany(group => group.Resources).Where(resource => failed.Contains(resource.Name))];
+
+        // Redis can demand standbys too, but does not wait for them.
+        var postgres = topology.Groups.SelectMany(group => group.Resources).Where(r => r is OcfResource { Type: "pgsql" or "pgsqlms" });
+        var demanding = ClusterView.Of(status).Reports.SelectMany(report => report.Copies ?? [])
+            .Where(copy => copy is { Primary: true, NeededStandbys: > 0 }).Select(copy => copy.Resource);
+        SynchronousClones = [.. postgres.Select(clone => clone.Name).Intersect(demanding, StringComparer.Ordinal)];
     }
+
+    /// <value>The clones whose primary acknowledges nothing without a standby.</value>
+    public IReadOnlyList<string> SynchronousClones { get; }
 
     /// <value>The resources that a node has said it could not start.</value>
     public IReadOnlyCollection<(string Node, string Resource)> Lacking { get; init; } = [];

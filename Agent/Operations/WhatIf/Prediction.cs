@@ -164,7 +164,10 @@ public sealed class Prediction
 
         if (question.PingsLost.Count > 0)
             _cluster.Time.After(PingLostAfter, () => TellPings(draft ?? _topology, question.PingsLost));
-        _cluster.Run(TimeSpan.FromSeconds(question.Seconds));
+        if (question.SwitchRebootSeconds is { } seconds)
+            RebootSwitch(TimeSpan.FromSeconds(seconds), question, draft ?? _due);
+        else
+            _cluster.Run(TimeSpan.FromSeconds(question.Seconds));
         if (toTheEnd)
             _cluster.Finish();
         if (!_cluster.IsWhole)
@@ -210,6 +213,22 @@ public sealed class Prediction
             _cluster[node]?.PowerOff();
         _cluster.Recover();
         return new(before, Runners(), _cluster.Reports(), _cluster.IsWhole, _cluster.Time.Steps);
+    }
+
+    private void RebootSwitch(TimeSpan length, WhatIfQuestion question, ClusterTopology topology)
+    {
+        if (length > PingLostAfter)
+        {
+            var all = _cluster.Nodes.SelectMany(_ => topology.PingGroups, (node, group) => new PingLoss(node.Name, group.Name)).ToList();
+            _cluster.Time.After(PingLostAfter, () => TellPings(topology, all));
+            _cluster.Time.After(length, () => TellPings(topology, question.PingsLost));
+        }
+
+        var watchdogs = _cluster.Nodes.Where(node => node.Watchdog > TimeSpan.Zero)
+            .Select(node => new VirtualWatchdog(node, _cluster.Time)).ToList();
+        new VirtualSwitch(_cluster, topology, links => TellConditions(topology, links)).Reboot(length);
+        _cluster.Run(TimeSpan.FromSeconds(question.Seconds));
+        _notes.AddRange(new SwitchNotes(_cluster, topology, length, watchdogs).All());
     }
 
     private void Follow(ClusterTopology topology)
@@ -258,12 +277,12 @@ public sealed class Prediction
         .SelectMany(g => _cluster.Nodes.Where(n => n.Answers(g.Name)).Select(n => (Group: g.Name, Node: n.Name)))
         .ToLookup(r => r.Group, r => r.Node, StringComparer.Ordinal);
 
-    private void TellConditions(ClusterTopology topology)
+    private void TellConditions(ClusterTopology topology, IReadOnlyList<ConditionReport>? played = null)
     {
         foreach (var node in _cluster.Nodes)
         {
             node.Take(KnownConditions.Of(ClusterView.Of(_status), node.Name, ReportOf(node.Name)?.Conditions ?? [], _topology, topology,
-                _tried.Where(one => one.Node == node.Name).Select(one => one.Result)));
+                _tried.Where(one => one.Node == node.Name).Select(one => one.Result), played));
         }
     }
 
@@ -366,9 +385,11 @@ public sealed class Prediction
 
     /// <summary>A group that is starting its last resources serves already with its first.</summary>
     private string? RunnerOf(string group) =>
-        _topology.Nodes.FirstOrDefault(n => ReportOf(n.Name)?.Runs(group) == true)?.Name
-        ?? (ClusterView.Of(_status).Group(group)?.Foremost is (var node, { State: GroupState.Starting })
+        _topology.Nodes.FirstOrDefault(n => ReportOf(n.Name)?.Runs(group) == true && !IsHeldOn(n.Name, group))?.Name
+        ?? (ClusterView.Of(_status).Group(group)?.Foremost is (var node, { State: GroupState.Starting, HoldRemainingMs: null })
             && _topology.Nodes.Any(n => n.Name == node) ? node : null);
+
+    private bool IsHeldOn(string node, string group) => ReportOf(node)!.Groups.Any(report => report.Group == group && report.IsHeld());
 
     /// <summary>It reports, or others hear it. Where nobody reports, every node is taken to be on.</summary>
     private bool IsOn(Node node)

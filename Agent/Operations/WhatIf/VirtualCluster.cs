@@ -18,10 +18,12 @@ internal sealed class VirtualCluster
     private readonly List<VirtualNode> _nodes = [];
     private readonly List<PredictedEvent> _told = [];
     private readonly HashSet<(string Node, string Device)> _brokenDevices;
+    private readonly List<FenceRequest> _delayedFences = [];
     private readonly long _longestWatchdogMs;
     private ClusterTopology _topology;
     private long _revision = 1;
     private long? _start;
+    private bool _isSwitchDown;
     private int _fencing;
     private int _working;
     private ulong _incarnations;
@@ -78,6 +80,7 @@ internal sealed class VirtualCluster
         Persisted = new StatePersisted(0, TimeSpan.Zero),
         Standby = report is { Membership.Standby: true } && report.Groups.All(group => group.State.IsIdle()),
         Watchdog = TimeSpan.FromMilliseconds(report?.WatchdogMs ?? 0),
+        SynchronousClones = Hosts.SynchronousClones,
     }));
 
     /// <summary>As <see cref="Add"/>, in the place of a node that is off.</summary>
@@ -116,6 +119,14 @@ internal sealed class VirtualCluster
         _cuts.Add((cut.From, cut.To));
         if (cut.BothWays)
             _cuts.Add((cut.To, cut.From));
+    }
+
+    /// <summary>While it is down, no client or fence device is reached, and heartbeats pass only on a serial line.</summary>
+    public void SetSwitch(bool isDown)
+    {
+        _isSwitchDown = isDown;
+        foreach (var group in _topology.Groups)
+            CountGap(group.Name);
     }
 
     public void Follow(ClusterTopology topology)
@@ -176,6 +187,8 @@ internal sealed class VirtualCluster
 
     public void Send(VirtualNode from, Heartbeat packet) => Time.After(Latency, () =>
     {
+        if (_isSwitchDown && _topology.Paths.All(path => path.Kind != PathKind.Serial))
+            return;
         Time.Spend(_nodes.Count);
         foreach (var to in _nodes)
         {
@@ -186,7 +199,7 @@ internal sealed class VirtualCluster
 
     /// <summary>
     /// The node's first fence level whose devices pass their checks succeeds a second after its delay, unless the node that asked is off
-    /// by then.
+    /// by then, has withdrawn its request during the delay, or has no network.
     /// </summary>
     public void Fence(VirtualNode by, string node)
     {
@@ -195,13 +208,23 @@ internal sealed class VirtualCluster
         _fencing++;
         if (level is not null)
             Fenced.Add(node);
+        var request = new FenceRequest(by, node);
+        _delayedFences.Add(request);
+        Time.After(TimeSpan.FromMilliseconds(delayMs ?? 0), () => _delayedFences.Remove(request));
         Time.After(TimeSpan.FromMilliseconds((delayMs ?? 0) + 1_000), () =>
         {
             _fencing--;
-            if (by.IsOn && delayMs is not null)
+            var succeeds = delayMs is not null && !request.IsWithdrawn && !_isSwitchDown;
+            if (by.IsOn && succeeds)
                 this[node]?.PowerOff();
-            by.Take(delayMs is null ? new FenceFailed(node, $"no fence device can fence {node}") : new NodeFenced(node));
+            by.Take(succeeds ? new NodeFenced(node) : new FenceFailed(node, $"no fence device can fence {node}"));
         });
+    }
+
+    public void WithdrawFencing(VirtualNode by, string node)
+    {
+        foreach (var request in _delayedFences.Where(request => request.By == by && request.Target == node))
+            request.IsWithdrawn = true;
     }
 
     /// <summary>The node is off, and was fenced long ago.</summary>
@@ -221,15 +244,31 @@ internal sealed class VirtualCluster
     public void Moved(string group)
     {
         Changed.Add(group);
-        if (!_answering.TryGetValue(group, out var seen) || OwnerOf(group) is not null == seen.Answers)
+        CountGap(group);
+    }
+
+    private void CountGap(string group)
+    {
+        if (!_answering.TryGetValue(group, out var seen) || IsReached(group) == seen.Answers)
             return;
         _answering[group] = (!seen.Answers, Time.Now, seen.Silent + (seen.Answers ? 0 : Time.Now - seen.Since));
     }
 
-    private bool IsChanging() => Reports().Any(r => r.Groups.Any(g => g.State is GroupState.Starting or GroupState.Stopping));
+    private bool IsReached(string group) => !_isSwitchDown && OwnerOf(group) is not null;
+
+    private bool IsChanging() => Reports().Any(r => r.Groups.Any(g => g.IsHeld() || g.State is GroupState.Starting or GroupState.Stopping));
 
     private bool IsQuiet(Func<PlacementReport, bool> isStuck) => Reports().All(r =>
         (r.Membership.ViewInstalled || !r.Membership.Quorate)
-        && r.Groups.All(g => g.State is not (GroupState.Starting or GroupState.Stopping))
+        && r.Groups.All(g => g.IsHeld() || g.State is not (GroupState.Starting or GroupState.Stopping))
         && r.Placement.All(p => p.WaitingFor is null or WaitReasons.NoCandidate || isStuck(p)));
+
+    private sealed class FenceRequest(VirtualNode by, string target)
+    {
+        public VirtualNode By => by;
+
+        public string Target => target;
+
+        public bool IsWithdrawn { get; set; }
+    }
 }

@@ -19,6 +19,7 @@ internal sealed class VirtualNode : IdealHost
     private readonly List<Effect> _effects = [];
     private readonly List<NodeInput> _inbox = [];
     private readonly Dictionary<string, GroupState> _groups = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _held = new(StringComparer.Ordinal);
     private readonly VirtualConditions _conditions;
     private byte[]? _buffer;
     private Instant _timerAt = Instant.Never;
@@ -26,6 +27,7 @@ internal sealed class VirtualNode : IdealHost
     public VirtualNode(VirtualCluster cluster, NodeStart start)
     {
         (_cluster, Name, _conditions) = (cluster, start.Name, new(start.Topology));
+        Watchdog = start.Watchdog;
         _core = new ClusterNode(start, Now);
         Arm();
     }
@@ -34,12 +36,17 @@ internal sealed class VirtualNode : IdealHost
 
     public bool IsOn { get; private set; } = true;
 
+    /// <inheritdoc cref="NodeStart.Watchdog"/>
+    public TimeSpan Watchdog { get; }
+
+    public bool FeedsWatchdog => _core.MayFeedWatchdog(Now);
+
     protected override Instant Now => new(_cluster.Time.Now + TimeSpan.TicksPerHour);
 
     public NodeReport Report() => _core.Report(Now);
 
     /// <summary>The group's address answers here.</summary>
-    public bool Answers(string group) => IsOn && _groups.GetValueOrDefault(group) == GroupState.Started;
+    public bool Answers(string group) => IsOn && _groups.GetValueOrDefault(group) == GroupState.Started && !_held.Contains(group);
 
     public void PowerOff()
     {
@@ -79,7 +86,13 @@ internal sealed class VirtualNode : IdealHost
 
     public override void Handle(FenceNode effect) => _cluster.Fence(this, effect.Node);
 
-    public override void Handle(EmitEvent effect) => _cluster.Say(this, effect);
+    public override void Handle(WithdrawFencing effect) => _cluster.WithdrawFencing(this, effect.Node);
+
+    public override void Handle(EmitEvent effect)
+    {
+        FollowHolds(effect);
+        _cluster.Say(this, effect);
+    }
 
     public override void Handle(HandoverDone effect) => PowerOff();
 
@@ -114,6 +127,22 @@ internal sealed class VirtualNode : IdealHost
     protected override void Later(Action action) => _cluster.Time.After(Moment, action);
 
     protected override void Answer(NodeInput result) => Later(() => Collect(result));
+
+    /// <summary>A held group without VIPs stays started, but nobody may count on it until the lease is back.</summary>
+    private void FollowHolds(EmitEvent said)
+    {
+        if (said.Kind == EventKind.GroupHeld)
+        {
+            _held.Add(said.Data["group"]);
+            _cluster.Moved(said.Data["group"]);
+        }
+        else if (said.Kind == EventKind.LeaseGained)
+        {
+            var resumed = _held.ToList();
+            _held.Clear();
+            resumed.ForEach(_cluster.Moved);
+        }
+    }
 
     private Heartbeat? Translate(Heartbeat packet, Roster ofSender)
     {

@@ -19,7 +19,9 @@ public sealed class Scenario
     /// <summary>The person's draft instead of the newest revision.</summary>
     public bool WithDraft { get; set; }
 
-    public bool Empty => _nodes.Count + _servers.Count + _cuts.Count == 0 && !WithDraft;
+    public int? SwitchRebootSeconds { get; set; }
+
+    public bool Empty => _nodes.Count + _servers.Count + _cuts.Count == 0 && !WithDraft && SwitchRebootSeconds is null;
 
     public void ToggleNode(string node) => Toggle(_nodes, node);
 
@@ -63,6 +65,7 @@ public sealed class Scenario
         _servers.Clear();
         _cuts.Clear();
         WithDraft = false;
+        SwitchRebootSeconds = null;
     }
 
     public WhatIfQuestion Question(string? draft) => new()
@@ -70,6 +73,7 @@ public sealed class Scenario
         NodesLost = [.. _nodes],
         Cuts = [.. _cuts],
         ServersLost = [.. _servers],
+        SwitchRebootSeconds = SwitchRebootSeconds,
         Document = WithDraft ? draft : null,
     };
 

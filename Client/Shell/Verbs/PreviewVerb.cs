@@ -32,11 +32,19 @@ internal static class PreviewVerb
         HelpName = "service/address:port",
     };
 
-    public static Command Build() =>
-        new("preview", "Predict what a fault would do, without changing anything.") { Nodes, CutOption, OneWayOption, Servers };
+    private static readonly Option<int?> Switch = Flags.Number("--reboot-switch", "seconds", WhatIfQuestion.MostSwitchRebootSeconds,
+        "A switch reboots: every network link of every node is down for this long.");
 
-    public static WhatIfQuestion Question(ParseResult args) =>
-        new() { NodesLost = args.GetValue(Nodes) ?? [], Cuts = Cuts(args), ServersLost = args.GetValue(Servers) ?? [] };
+    public static Command Build() =>
+        new("preview", "Predict what a fault would do, without changing anything.") { Nodes, CutOption, OneWayOption, Servers, Switch };
+
+    public static WhatIfQuestion Question(ParseResult args) => new()
+    {
+        NodesLost = args.GetValue(Nodes) ?? [],
+        Cuts = Cuts(args),
+        ServersLost = args.GetValue(Servers) ?? [],
+        SwitchRebootSeconds = args.GetValue(Switch),
+    };
 
     public static IEnumerable<string> Lines(WhatIfAnswer answer) =>
     [

@@ -106,12 +106,17 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
 
     /// <summary>While an edit waits, the group answers on the addresses that it had.</summary>
     private static IReadOnlyList<string> Owners(SimulatedCluster simulated, string name) =>
-        simulated.Cluster.Owners(name) is { Count: > 0 } owners ? owners
+        simulated.Cluster.Owners(name).Where(node => !IsHeld(simulated, node, name)).ToList() is { Count: > 0 } owners ? owners
         : [.. from report in simulated.Reports
               let former = report.Groups.Where(g => g.Group == name).SelectMany(g => g.DeferredEdit?.Previous ?? [])
               let machine = simulated.Cluster[report.Node]
               where former.Any(r => r.Address is { } vip && machine.Kernel.Answers(System.Net.IPAddress.Parse(vip), machine.Now))
               select report.Node];
+
+    /// <summary>Like the status, what-if names no owner for a held group.</summary>
+    private static bool IsHeld(SimulatedCluster simulated, string node, string group) =>
+        simulated.Cluster[node] is { Healthy: true, Agent: { } agent } machine && agent.Core.LeaseEnd <= machine.Now
+        && agent.Report().Groups.Any(report => report.Group == group && report.HoldRemainingMs is not null);
 
     private static string Text(IEnumerable<PredictedPartition> partitions) =>
         string.Join(" | ", partitions.Select(p => $"{string.Join(' ', p.Members)} quorate {p.Quorate} by {p.Coordinator}"));
