@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Server.Tests.Cli;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.DependencyInjection;
@@ -48,6 +49,21 @@ public sealed class AvailabilityHistoryTests(PortalFixture portal)
             await user.OkAsync("availability", _name));
         await user.FailsAsync(6, "no virtual service", "availability", _name, "--service", "ht&tp");
         await ((IAsyncLifetime)restored).DisposeAsync();
+    }
+
+    [Fact]
+    public async Task The_report_of_a_pause_corrects_a_gap_that_was_stored_as_a_failover()
+    {
+        await portal.CreateAsync(Samples.Topology(_name));
+        var (store, now) = (portal.Services.GetRequiredService<AvailabilityStore>(), DateTimeOffset.UtcNow);
+        var gap = new AvailabilitySpan(portal.Live.Find(_name)!.Head.Id, "group:vip", -1, ServedState.NotServed, now.AddSeconds(-4), now);
+        var data = new Dictionary<string, string>(StringComparer.Ordinal) { ["durationMs"] = "4000" };
+        var pause = new NetworkPause(new(1, _name, "lb1", 1, now, EventKind.NetworkPaused, EventSeverity.Warning, data));
+
+        await store.SaveAsync([gap with { Cause = new(OutageCause.Failover, "restarted"), FailoverId = 1 }], default);
+        await store.SaveAsync([gap with { Cause = new(EventKind.NetworkPaused, Sentence.Text(pause.Describe())) }], default);
+        var stored = Assert.Single(await store.OutagesAsync(gap.ClusterId, default));
+        Assert.Equal(("The network paused for 4 s. Nothing moved.", null), (stored.Cause!.Message, stored.FailoverId));
     }
 
     [Fact]

@@ -61,6 +61,14 @@ public class ExporterTests
     }
 
     [Fact]
+    public void A_declared_hold_is_named_as_left_out()
+    {
+        var topology = Import(Fixtures.Files("heartbeat-http")) with { Timing = new() { HoldMs = 30_000 } };
+        foreach (var file in new[] { Exporter.Heartbeat(topology)[0], Exporter.Keepalived(topology)[0] })
+            Assert.Contains(file.Unsaid, u => u.Contains("timing.holdMs", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Users_text_starts_no_line_of_its_own()
     {
         const string text = "a\"#\nnode intruder";

@@ -1,0 +1,101 @@
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Live.Availability;
+using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Server.Tests.WhatIf;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Server.Tests.Failovers;
+
+/// <summary>What an administrator is told during and after a pause of the network, from the words of simulated agents.</summary>
+[Trait("Work", "simulation")]
+public sealed class PauseTests
+{
+    private const string Trio = """
+        Groups with a VIP, a service, and both.
+        3 nodes
+        group vip of 192.0.2.1
+        group web of 192.0.2.2, service httpd
+        group batch of service cron
+        power on host1, host2, host3
+        after 30 s
+
+        """;
+
+    [Theory]
+    [InlineData("web")]
+    [InlineData("batch")]
+    public void An_isolated_node_shows_its_hold_and_the_time_left(string group)
+    {
+        var simulated = After("the switch stops forwarding\nafter 12 s");
+        var view = ClusterView.Of(MemberStatus.Of(simulated.Topology, [simulated.Reports[0] with { At = Pictures.Now }]));
+
+        Assert.Null(view.OwnerOf(group));
+        var problem = Assert.Single(view.Problems, one => one.Subject == group);
+        Assert.Matches("held on host1: they keep running for up to (49|50) s more", problem.Message);
+    }
+
+    [Theory]
+    [InlineData(12, null, "for up to 50 s more")]
+    [InlineData(63, null, "^$")]
+    [InlineData(12, 0, "^$")]
+    public void A_confirmation_warns_while_the_node_may_hold(int silentSeconds, int? holdMs, string warning)
+    {
+        var status = After($"power off host1\nafter {silentSeconds} s").Status;
+        status = status with { Topology = status.Topology with { Timing = status.Topology.Timing with { HoldMs = holdMs } } };
+
+        var plan = new ActionPlanner(new(OperationKind.ConfirmFenced, Target: "host1"), status).Plan().Value!;
+        Assert.Matches(warning, string.Concat(plan.Findings(status)));
+    }
+
+    [Theory]
+    [InlineData("stops forwarding", 4, "Nothing moved", 0)]
+    [InlineData("reboots", 4, "Nothing moved", 0)]
+    [InlineData("reboots", 30, "Nothing moved", 0)]
+    [InlineData("reboots", 90, "Moved or restarted: batch, web", 2)]
+    public void A_pause_is_one_incident_and_one_alert(string fault, int seconds, string result, int restarts)
+    {
+        var history = WatchedHistory.Of(Paused(fault, seconds));
+        var (events, topology) = (history.Events, new SimulatedCluster(Trio).Topology);
+        var status = Pictures.Healthy(topology, "host1") with { At = events[^1].At, Nodes = [] };
+
+        var stories = FailoverStories.Tell(events, topology, events[^1].Order);
+        Assert.Equal(restarts, stories.Count(story => story.Cause != OrderCause.FirstStart));
+        Assert.All(ComparedMove.Of(history.Tenures, events), move => Assert.True(move.IsTrue, move.ToString()));
+
+        var spans = EventGaps.WithNewest([], events, status).GroupBy(span => span.KindAndName);
+        var incident = Assert.Single(Incidents.Shared(spans.SelectMany(own => Incidents.Of(own.Key, own, status.At))));
+        Assert.Equal($"The network paused for {seconds} s. {result}.", incident.Cause.Message);
+        Assert.Equal(restarts > 0, incident.FailoverId is not null);
+        Assert.InRange(incident.DowntimeMs!.Value / 1_000.0, seconds - 2, seconds + 1.5);
+
+        var report = Assert.Single(events, e => e.Kind == EventKind.NetworkPaused);
+        var returns = events.FindAll(e => e.Kind == EventKind.GroupStarted && new NetworkPause(report).Includes(e));
+        Assert.All(Arrival.Of(returns, events, topology), arrival => Assert.True(AlertingEvents.IsToldByPause(arrival, events)));
+        Assert.True(NetworkPause.MayBeReported(events.FindAll(e => e.Id < report.Id), report.Order));
+        Assert.False(NetworkPause.MayBeReported(events, report.Order));
+    }
+
+    [Fact]
+    public void A_pause_that_has_opened_an_alert_is_not_sent_again()
+    {
+        var events = WatchedHistory.Of(Paused("reboots", 30)).Events;
+        var report = events.Single(e => e.Kind == EventKind.NetworkPaused);
+        var data = new Dictionary<string, string>(StringComparer.Ordinal) { ["reason"] = ProblemCode.NoQuorum };
+        var opened = report with { Kind = EventKind.AlertOpened, Order = report.Order - 15_000_000, Data = data };
+
+        Assert.False(AlertingEvents.IsAlertedPause(report, events));
+        Assert.True(AlertingEvents.IsAlertedPause(report, [.. events, opened]));
+    }
+
+    private static string Paused(string fault, int seconds) =>
+        Trio + $"the switch {fault}\nafter {seconds} s\nthe switch forwards for host1, host2, host3\nafter 10 s";
+
+    private static SimulatedCluster After(string actions)
+    {
+        var simulated = new SimulatedCluster(Trio + actions);
+        simulated.Actions.ToList().ForEach(simulated.Do);
+        return simulated;
+    }
+}
