@@ -48,7 +48,7 @@ public sealed class SwitchRebootTests
     public void The_watchdog_resets_a_node_whose_stop_is_slow(double stopMs, string note, string owner)
     {
         var status = Started("3 nodes\n" + Web + "host1 has a watchdog of 11 s").Status
-            .With("host1", report => report with { ResourceTimes = [new("httpd", StartMs: 0, StopMs: stopMs)] });
+            .With("host1", report => report with { ResourceTimes = [new("httpd", "web", StartMs: 0, StopMs: stopMs)] });
 
         var answer = Ask(status, 30);
         Assert.StartsWith(note, answer.Notes[1], StringComparison.Ordinal);

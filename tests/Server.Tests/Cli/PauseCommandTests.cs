@@ -1,0 +1,57 @@
+using ClusterPortal.Server.Tests.Alerting;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Tests.Cli;
+
+/// <summary>A pause of the network, through a portal and its command line.</summary>
+[Collection(PortalCollection.Name)]
+public sealed class PauseCommandTests(PortalFixture portal)
+{
+    private const string Told = "The network paused for 4 s. Nothing moved.";
+
+    private readonly string _name = Samples.Name();
+
+    [Fact]
+    public async Task A_reboot_of_the_switch_is_predicted_and_a_hold_is_shown()
+    {
+        var healthy = Pictures.Healthy(Samples.Topology(_name), "lb1");
+        await portal.CreateAsync(healthy.Topology);
+        await using var cluster = new PlayedStatus(portal, healthy);
+        using var user = await UserAsync();
+        Assert.Matches(@"vip +lb1 +lb1 +30\d{3} ms", await user.OkAsync("preview", "--reboot-switch", "30"));
+
+        var held = new GroupReport { Group = "vip", State = GroupState.Starting, HoldRemainingMs = 42_000 };
+        cluster.Show(healthy.With("lb1", report => report with { Groups = [held], Addresses = [] }));
+        await portal.UntilAsync(_name, status => status.Problems!.Any(problem => problem.Code == ProblemCode.GroupDown));
+        Assert.Matches(@"(?s)vip +held +lb1.*vip on lb1 \(42 s left\)", await user.OkAsync("status"));
+    }
+
+    [Fact]
+    public async Task A_pause_is_one_message_and_one_event()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        await portal.CreateAsync(Samples.Topology(_name) with { Alerts = new() { Webhooks = [receiver.Url] } });
+        await using var owner = await TestAgent.ConnectAsync(portal, _name, "lb1");
+        await owner.EventsAsync(
+            TestAgent.Event(1, EventKind.GroupStarted, 0, ("group", "vip")),
+            TestAgent.Event(2, EventKind.LeaseLost, 0, ("groups", "vip")),
+            TestAgent.Event(3, EventKind.GroupStopping, 0, ("group", "vip"), ("reason", "lease-lost")),
+            TestAgent.Event(4, EventKind.LeaseGained),
+            TestAgent.Event(5, EventKind.GroupStarted, 0, ("group", "vip")),
+            TestAgent.Event(6, EventKind.NetworkPaused, 0, ("durationMs", "4100"), ("groups", "")));
+
+        await receiver.ToldAsync(Told);
+        using var user = await UserAsync();
+        Assert.Contains(Told, await user.OkAsync("events"), StringComparison.Ordinal);
+        Assert.Single(receiver.Requests);
+    }
+
+    private async Task<CliUser> UserAsync()
+    {
+        var user = new CliUser();
+        user.Variables["CLUSTERPORTAL_URL"] = portal.Address.ToString();
+        user.Variables["CLUSTERPORTAL_TOKEN"] = await portal.TokenAsync(Roles.Viewer);
+        user.Variables["CLUSTERPORTAL_CLUSTER"] = _name;
+        return user;
+    }
+}
