@@ -31,7 +31,7 @@ public sealed partial class ClusterNode
             moves[move.Group] = _cluster.Name(move.Target);
         var grants = new SortedDictionary<string, Instant>(StringComparer.Ordinal);
         foreach (var other in _cluster.Known.Without(_cluster.Self))
-            grants[_cluster.Name(other)] = _grants.GrantedUntil(other);
+            grants[_cluster.Name(other)] = _grants.ToHandOver(other);
         return new NodeHandover
         {
             LeaseEnd = _hadLease ? LeaseEnd : Instant.Past,

@@ -46,7 +46,15 @@ public sealed partial class ClusterNode
             _step.Changed = true;
         }
 
+        LetGo(reason);
         _hadLease = false;
+    }
+
+    /// <summary>Under freeze and ignore nothing is held, because the end of a lease is then a fault of this host.</summary>
+    private void LetGo(StopReason reason)
+    {
+        if (_hadLease && !_quorum.AlwaysNeedsFencing && !_departure.Begun)
+            _holds.Begin(reason, LeaseEnd, WatchdogInForce);
         _groups.Control.StopAll(reason);
     }
 

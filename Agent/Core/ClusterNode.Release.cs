@@ -12,7 +12,7 @@ public sealed partial class ClusterNode
     /// <summary>The heartbeats declare that no grant given so far will be used.</summary>
     private bool _released;
 
-    /// <summary>The peers are in a view without this node, which stops its groups and starts none.</summary>
+    /// <summary>The peers are in a view without this node, which stops or holds its groups and starts none.</summary>
     private bool _evicted;
 
     /// <summary>The latest end of a lease that was released early. The kernel may still have it as its deadline.</summary>
@@ -32,7 +32,7 @@ public sealed partial class ClusterNode
         var outvoted = !elsewhere.IsEmpty && _quorum.Quorate(elsewhere);
         _evicted = !_quorum.RunsWithoutQuorum && (outvoted || (_hadLease && excluded && AcceptReleases(elsewhere)));
         if (_evicted)
-            _groups.Control.StopAll(StopReason.Excluded);
+            LetGo(StopReason.Excluded);
 
         var stranded = _quorum.Exclusive && LeaseEnd <= _step.Now && !_views.Installed && !_quorum.Quorate(_connectivity.Agreed);
         var releases = (excluded || stranded) && (!_groups.Table.AnyNeedsLease || LeaseEnforcedAt <= _step.Now);

@@ -32,6 +32,7 @@ public sealed partial class ClusterNode
     private readonly Connectivity _connectivity;
     private readonly ViewAgreement _views;
     private readonly NodeGroups _groups;
+    private readonly GroupHolds _holds;
     private readonly Fencer _fencer;
     private readonly AbsentNodes _absent;
     private readonly RemovedNodes _removed;
@@ -107,8 +108,10 @@ public sealed partial class ClusterNode
         _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, _peerRecords, stored?.Replicas ?? []);
         _coordinator = new Coordinator(
             _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening, _latecomers,
-            () => _replicas.Entries, () => _attributes!.ToStore?.Table ?? AttributeTable.Empty);
+            () => _replicas.Entries, LatestAttributes);
         _attributes = ComposeAttributes(stored?.Attributes ?? AttributeRecord.None);
+        _holds = new GroupHolds(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control,
+            new HeldDatabases(_cluster, LatestAttributes, start.SynchronousClones));
         _records = new Records(_step, _cluster, _quorum, _views, _replicas, _attributes, stored?.RecordsUnknown ?? true);
         _departure = new Departure(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control, _coordinator);
         _withdrawal = new Withdrawal(_step, _cluster, _peers, _quorum, _views, _groups.Table, _departure);
@@ -216,8 +219,10 @@ public sealed partial class ClusterNode
     /// <summary>When a peer's silence next counts as a missed heartbeat, a failed path or its death.</summary>
     private Instant NextSilenceTimer() => Instant.Min(_connectivity.NextDeath(), _watch.NextDeadline());
 
+    private AttributeTable LatestAttributes() => _attributes.ToStore?.Table ?? AttributeTable.Empty;
+
     private Attributes ComposeAttributes(AttributeRecord onDisk) => new(
-        _step, _cluster, _self, _peers, _views, _grants, _latecomers,
+        _step, _cluster, _self, _peers, _views, _grants, _latecomers, new UnseenCopies(_step, _cluster, _peers, _views, _fencer),
         new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
         new AttributeWriter(_step, _cluster, _self, _boot, _peers, _views, new CloneSequencer(_step, _coordinator.Forecasts.Of)));
 
@@ -332,7 +337,7 @@ public sealed partial class ClusterNode
         var (came, went) = _connectivity.Refresh(mayDeclareDead);
         _watch.Update(came, went);
         _connectivity.ComputePartition(_stakeOf);
-        _views.Advance(_connectivity.Partition, _coordinator.Stall.TakeTurn());
+        _views.Advance(_connectivity.Partition, _coordinator.Stall.TakeTurn(), _holds.WantsNewView);
         LogPartition();
         _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest, _records.ForChangeOfVoters());
         _grants.ApplyView(_views.Accepted, _acceptedBy);
@@ -344,11 +349,13 @@ public sealed partial class ClusterNode
         Persist(wanted: _absent.Update(_views.Accepted.Members) || watchdogsChanged);
         RenewLease();
         _latecomers.Update(_hadLease);
+        _holds.Advance(_hadLease && !_evicted);
         if (_replicas.Advance())
             Persist(wanted: true);
         _groups.Advance();
         PersistGroupRecords();
-        _groups.Clones.Advance(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
+        _groups.Clones.Advance(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past, _latecomers.IsRecovering,
+            silentMembers: _hadLease ? _views.Accepted.Members - _peers.Up : NodeSet.None);
         _groups.Retries.Advance(StartsUntil);
         _coordinator.Advance();
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
@@ -418,7 +425,7 @@ public sealed partial class ClusterNode
         next = Instant.Min(next, Instant.Min(_grants.NextExpiry(), ReleaseDeadline));
         next = Instant.Min(next, Instant.Min(_quorum.NextDeadline, _departure.NextDeadline));
         next = Instant.Min(next, Instant.Min(_withdrawal.NextDeadline, _attributes.NextDeadline));
-        next = Instant.Min(next, _latecomers.NextDeadline);
+        next = Instant.Min(next, Instant.Min(_latecomers.NextDeadline, _holds.NextDeadline));
         if (_connectivity.Agreed != _loggedPartition)
             next = Instant.Min(next, _logPartitionAt);
         return next;

@@ -30,6 +30,14 @@ public sealed partial class AgentProcess : IEffectHandler
         _stops.Take(effect.Group, effect, _machine.Topology);
     }
 
+    void IEffectHandler.Handle(HoldGroup effect)
+    {
+        Ordered(effect.Group, effect.Attempt, StateOf(effect.Group));
+        _groups.Hold(effect);
+    }
+
+    void IEffectHandler.Handle(ResumeMonitors effect) => _groups.ResumeMonitors(effect.Group);
+
     void IEffectHandler.Handle(FenceNode effect) => Fencing.Fence(effect.Node);
 
     void IEffectHandler.Handle(WithdrawFencing effect) => Fencing.Withdraw(effect.Node);

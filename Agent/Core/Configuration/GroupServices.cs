@@ -7,6 +7,9 @@ internal static class GroupServices
 {
     public static bool IsService(Resource resource) => !resource.Has(ResourceTraits.NetworkOnly);
 
+    /// <summary>It draws or directs traffic, so a hold does not keep it.</summary>
+    public static bool IsNetwork(Resource resource) => resource.EndsWithLease || resource.Has(ResourceTraits.RoutingEntry);
+
     public static bool AnyIn(Group group) => group.Resources.Any(IsService);
 
     /// <summary>The group has a service, or one that follows it has.</summary>

@@ -21,6 +21,7 @@ internal sealed class Coordinator
     private readonly WakeUp _wakeUp = new();
     private readonly MoveCauses _causes;
     private readonly FormerOwners _formerOwners;
+    private readonly PauseLog _pauses;
     private readonly PlanReport _report;
     private readonly Func<CoordinatorTerm> _newTerm;
 
@@ -40,6 +41,7 @@ internal sealed class Coordinator
         _report = new PlanReport(step, cluster, self, quorum, _wakeUp);
         Forecasts = new CloneForecasts(cluster, members, _report);
         _formerOwners = new FormerOwners(step, cluster, peers, quorum, members, latecomers);
+        _pauses = new PauseLog(step, cluster, peers, quorum, views, members, latecomers, _formerOwners);
         var recovery = new PauseRecovery(step, cluster, members, latecomers, _formerOwners, _wakeUp);
         var planner = new ViewPlanner(step, cluster, self, peers, members, Moves, latecomers, _formerOwners, _wakeUp);
         var currentCopies = new CurrentCopies(cluster, peers, views, replicas, attributes);
@@ -90,6 +92,7 @@ internal sealed class Coordinator
     {
         _wakeUp.Reset();
         Moves.Merge();
+        _pauses.Update();
         _formerOwners.Update();
         _fencer.Advance(_views.Installed ? _views.Accepted.Members : NodeSet.None);
         if (_term is not null && !(_views.Coordinates && _term.View == _views.Accepted.Id))

@@ -56,8 +56,8 @@ internal sealed class GroupDecisions(
     }
 
     /// <summary>
-    /// For a group that is starting without an order: an earlier incarnation left its services running. Its addresses need the same proof
-    /// as in any start.
+    /// For a group that is starting without an order: a hold or an earlier incarnation left its services running. Its addresses need the
+    /// same proof as in any start.
     /// </summary>
     private Wait? Resume(GroupInView group)
     {

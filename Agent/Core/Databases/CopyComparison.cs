@@ -70,6 +70,9 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
 
     internal int ReplicatingCopies => Members.Count(node => FactsOf(node)?.Phase == CopyPhase.Replicating);
 
+    /// <inheritdoc cref="AttributeStatus.UnseenCopies"/>
+    internal IReadOnlyList<string> Unseen { get; init; } = [];
+
     internal string Clone => clone;
 
     internal IReadOnlyList<string> Nodes => nodes;
@@ -189,7 +192,8 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
 
     internal CopyMark MarkOf(string node) => CopyMark.In(table, clone, node);
 
-    internal bool IsStopped(string node) => StateOf(node) is { Role: CopyRole.Stopped, Wants: CopyAction.None };
+    internal bool IsStopped(string node) =>
+        StateOf(node) is { Role: CopyRole.Stopped, Wants: CopyAction.None } && !Unseen.Contains(node, StringComparer.Ordinal);
 
     /// <summary>Packages create an empty database on every node, and the OCF agent would promote whichever starts first.</summary>
     private Comparison CompareFirstCopies(List<string> answered)

@@ -26,9 +26,13 @@ public enum CopyPhase
 public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, string Parent = "-", ulong Round = 0)
 {
     internal const string Unknown = "-";
+    private const string Holds = "h";
 
     /// <value>The identifier of a comparable copy on disk. Agents of 0.5.0 neither write nor read it.</value>
     public string Database { get; init; } = Unknown;
+
+    /// <value>As primary, its agent expects that an absent standby may still run. Agents before 0.7.0 do not.</value>
+    public bool KnowsOfHolds { get; init; } = true;
 
     /// <summary>Null: the node is absent, has not looked at its copy, or has an agent older than 0.5.0.</summary>
     public static CopyFacts? In(AttributeTable table, string clone, string node) =>
@@ -36,9 +40,10 @@ public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, 
             ? new((CopyPhase)CopyState.Number(phase), new(history, CopyState.Number(offset)), parent, CopyState.Number(round))
             {
                 Database = later.FirstOrDefault(Unknown),
+                KnowsOfHolds = later is [_, Holds, ..],
             }
             : null;
 
     public string ToText() => string.Create(CultureInfo.InvariantCulture,
-        $"{(int)Phase} {Position.History ?? "-"} {Position.Offset} {Parent} {Round} {Database}");
+        $"{(int)Phase} {Position.History ?? "-"} {Position.Offset} {Parent} {Round} {Database} {(KnowsOfHolds ? Holds : Unknown)}");
 }

@@ -104,7 +104,8 @@ internal sealed class AddressRunner(
 
     private static void Place(AddressStep step, List<AddressPlace> resolved)
     {
-        if (resolved.Find(r => r.Address is null || r.LacksCarrier) is { } bad)
+        // After a hold, VIPs return even without their carrier, because a failed start would stop the services.
+        if (resolved.Find(r => r.Address is null || (r.LacksCarrier && !step.Run.ResumesFromHold)) is { } bad)
         {
             step.Failure = (bad.Resource, bad.Trouble ?? NoCarrier(bad.Address!.Interface));
             step.WithoutCarrier = bad.Address?.Interface;

@@ -15,6 +15,9 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     /// <summary>Addresses as they were set, by resource.</summary>
     public Dictionary<Resource, InterfaceAddress> Addresses { get; } = new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>Those that the last hold removed. They are to return, so their carriers still matter.</summary>
+    public IReadOnlyList<KeyValuePair<Resource, InterfaceAddress>> HeldAddresses { get; set; } = [];
+
     public uint Attempt { get; set; }
 
     public RunPhase Phase { get; set; }
@@ -23,6 +26,8 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     public GroupChange? Change { get; set; }
 
     public bool HasStarted { get; set; }
+
+    public bool ResumesFromHold => HasStarted && Change is GroupChange.Resume;
 
     /// <summary>Resources below it are started.</summary>
     public int Started { get; set; }
@@ -84,6 +89,12 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     /// <summary>The VIPs among so many of its first resources.</summary>
     public ServedVips Served(int count) => new(Group, [.. Resources.Take(count).OfType<IpResource>()], HasStarted);
 
+    public Resource? TrackedVipOn(string name)
+    {
+        var vips = ResumesFromHold ? HeldAddresses : Addresses.Where(vip => InService(vip.Key));
+        return vips.FirstOrDefault(vip => vip.Value.Interface == name && vip.Key is not IpResource { TrackCarrier: false }).Key;
+    }
+
     public bool InService(Resource resource) => (Phase == RunPhase.Started && Resources.Take(Started).Contains(resource))
         || (Phase == RunPhase.Starting && Addresses.ContainsKey(resource))
         || Resources.Take(Untouched).Contains(resource);
@@ -94,6 +105,10 @@ internal enum RunPhase
     Starting,
     Started,
     Stopping,
+
+    /// <summary>Its VIPs and routes are being removed, and its services stay.</summary>
+    Holding,
+    Held,
 
     /// <summary>A stop failed; the next order to stop tries again.</summary>
     Blocked,

@@ -40,8 +40,7 @@ public sealed partial class GroupRunner(
     {
         foreach (var run in _runs.Values)
         {
-            if (run.Addresses.FirstOrDefault(a => a.Value.Interface == name && a.Key is not IpResource { TrackCarrier: false }
-                && run.InService(a.Key)).Key is not { } resource)
+            if (run.TrackedVipOn(name) is not { } resource)
                 continue;
             if (GroupServices.AnyStopsWith(run.Group, topology))
                 ReportCarrier(run, resource, name);
@@ -70,6 +69,9 @@ public sealed partial class GroupRunner(
             lease.End = Instant.Max(lease.End, leaseEnd);
         switch (order.Change, _runs.GetValueOrDefault(order.Group))
         {
+            case (GroupChange.Resume, { Phase: RunPhase.Held } run):
+                ResumeHeld(run, order);
+                break;
             case (GroupChange.Start, null) or (GroupChange.Resume, { Change: GroupChange.Resume }):
                 Start(order);
                 break;
@@ -260,6 +262,9 @@ public sealed partial class GroupRunner(
                 case RunPhase.Starting:
                     AllStarted(run);
                     return;
+                case RunPhase.Holding:
+                    HoldNext(run);
+                    break;
                 case RunPhase.Stopping when run.Change is GroupChange.Resume:
                     // Services that were left running may stand beyond the point at which this start ended.
                     (run.Started, run.Change) = (run.Resources.Count, null);
@@ -313,7 +318,8 @@ public sealed partial class GroupRunner(
                 ports.Directing(run.Group, true);
                 StartEnded(run, resource, null);
                 break;
-            case { OnEveryMember: false } when run.Change is GroupChange.Resume:
+            case { OnEveryMember: false }
+                when run.Change is GroupChange.Resume && !(run.ResumesFromHold && GroupServices.IsNetwork(resource)):
                 StartEnded(run, resource, null);
                 break;
             // An OCF agent's status call is slow, so the next resource need not wait for it. But nothing may start on an unconfirmed disk.

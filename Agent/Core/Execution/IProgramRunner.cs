@@ -29,6 +29,9 @@ public interface IProgramRunner
     /// <summary>Until it is stopped: calls back each time that it turns unhealthy.</summary>
     void Monitor(string group, Resource resource, Action<GroupFailure> failed);
 
+    /// <summary>Also cuts a status call short. The next <see cref="Monitor"/> takes the resource for healthy.</summary>
+    void EndMonitor(Resource resource);
+
     /// <summary>After a failed stop, and until the next one: probes it, and calls back once if it has stopped.</summary>
     void AwaitEnd(string group, Resource resource, Action ended);
 

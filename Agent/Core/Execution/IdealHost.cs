@@ -38,6 +38,10 @@ public abstract class IdealHost : IEffectHandler
 
     public virtual void Handle(StopGroup effect) => _groups.Stop(effect);
 
+    public void Handle(HoldGroup effect) => _groups.Hold(effect);
+
+    public void Handle(ResumeMonitors effect) => _groups.ResumeMonitors(effect.Group);
+
     public void Handle(RenewLease effect) => _groups.Renew(effect);
 
     public void Handle(AnnounceGroup effect) => _groups.Announce(effect.Group);

@@ -68,6 +68,8 @@ internal sealed class IdealSystem(IdealHost host, Func<Instant> clock) : ILease,
 
     public void Monitor(string group, Resource resource, Action<GroupFailure> failed) { }
 
+    public void EndMonitor(Resource resource) { }
+
     public void AwaitEnd(string group, Resource resource, Action ended) { }
 
     public void Retain(string group, Resource resource, Action<bool> done) => done(true);

@@ -15,13 +15,19 @@ internal sealed class Clones(
     /// <summary>By group: until when the clones that give way to it stay stopped. It may only be restarting.</summary>
     private readonly Dictionary<string, Instant> _roomUntil = new(StringComparer.Ordinal);
 
+    /// <summary>Their last reports count until the view or the lease ends, because a pause silences the peers one by one.</summary>
+    private NodeSet _silentMembers;
+
     /// <summary>When a clone that runs nowhere is tried again.</summary>
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
     private bool Standby => self.Standby || cluster.Declared(cluster.Self) is { Standby: true };
 
-    public void Advance(Instant leaseEnd)
+    /// <param name="isRecovering">The network has just paused, so a failed condition or a missing group may be about to return.</param>
+    /// <param name="silentMembers">See <see cref="_silentMembers"/>.</param>
+    public void Advance(Instant leaseEnd, bool isRecovering, NodeSet silentMembers)
     {
+        _silentMembers = silentMembers;
         NextDeadline = Instant.Never;
         if (cluster.Maintenance)
             return;
@@ -31,6 +37,9 @@ internal sealed class Clones(
                 continue;
             var local = groups.Get(declared.Name);
             var (isAnycast, hasLease) = (declared.IsActiveActive(), leaseEnd > step.Now);
+            var isSpared = local.Hold is not null || (isRecovering && local.WasHeld);
+            if (isSpared && !Standby && !declared.Disabled)
+                continue;
             var wanted = (!isAnycast || Announces(declared, local, hasLease)) && Wanted(declared, local);
             var ready = local.Eligibility.State is EligibilityState.Eligible or EligibilityState.Settling;
             if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && (hasLease || isAnycast) && !AnotherStartsFirst(declared)
@@ -120,7 +129,7 @@ internal sealed class Clones(
 
     private bool RunsElsewhere(string group, bool orStarts)
     {
-        foreach (var other in peers.Up)
+        foreach (var other in peers.Up | _silentMembers)
         {
             if (Runs(peers[other].ReportOf(group)?.State, orStarts))
                 return true;

@@ -80,7 +80,8 @@ internal sealed class GroupControl(StepContext step, ClusterConfig cluster, Peer
         {
             if ((group.State != GroupState.Starting && !group.IsLive) || groups.IsLeftAlone(group))
                 continue;
-            if (!group.NeedsLease && reason is StopReason.LeaseLost or StopReason.FilterExpired or StopReason.Excluded)
+            var outlastsLease = !group.NeedsLease || group.Hold is not null;
+            if (outlastsLease && reason is StopReason.LeaseLost or StopReason.FilterExpired or StopReason.Excluded)
                 continue;
             Stop(group, reason);
             any = true;

@@ -17,7 +17,7 @@ internal abstract record GroupPhase
     /// <summary>Proven stopped, after a failure.</summary>
     public sealed record Failed() : GroupPhase(GroupState.Failed);
 
-    /// <summary>An earlier incarnation left its services running. Its addresses wait for an order.</summary>
+    /// <summary>A hold or an earlier incarnation left its services running. Its addresses wait for an order.</summary>
     public sealed record LeftRunning() : GroupPhase(GroupState.Starting);
 
     /// <summary>This node is the target of a live migration, and nothing runs here yet.</summary>

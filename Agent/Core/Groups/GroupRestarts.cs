@@ -38,7 +38,7 @@ internal sealed class GroupRestarts(
 
     public void Take(RestartRequested request)
     {
-        if (groups.Find(request.Group) is not { State: GroupState.Started, Resources: [var first, ..] } group)
+        if (groups.Find(request.Group) is not { State: GroupState.Started, Hold: null, Resources: [var first, ..] } group)
             return;
         if (CanRestartInPlace(group))
             Restart(group, first.Name);

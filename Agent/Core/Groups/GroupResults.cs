@@ -10,6 +10,12 @@ internal sealed class GroupResults(
 {
     public void Take(GroupResult result)
     {
+        if (groups.Find(result.Group) is { Phase: GroupPhase.LeftRunning, Hold: { } hold } held && held.Attempt == result.Attempt)
+        {
+            CompleteHold(held, hold, result);
+            return;
+        }
+
         if (groups.Find(result.Group) is not { Phase: GroupPhase.Changing or GroupPhase.Stopping } group
             || group.Attempt != result.Attempt)
             return;
@@ -54,6 +60,14 @@ internal sealed class GroupResults(
         if (group.Failures.Count == 0)
             group.Failures.Error = null;
         control.Unblock(group, StopReason.Unblocked);
+    }
+
+    private void CompleteHold(LocalGroup group, GroupHold hold, GroupResult result)
+    {
+        if (result.State == GroupState.Starting)
+            group.Hold = hold with { IsOffNetwork = true };
+        else
+            control.Stop(group, hold.Reason);
     }
 
     private void CompleteStart(LocalGroup group, GroupResult result, string took)

@@ -51,7 +51,9 @@ internal sealed class GroupRevisions(
             || (group.Phase is GroupPhase.LeftRunning && MayDefer(group));
         if (common == held && (common == declared.Resources.Count || (runs && common > 0)))
             return;
-        if (common > held)
+        if (group.Hold is not null)
+            control.Stop(group, StopReason.Revision);
+        else if (common > held)
             control.Resize(group, common); // what was leaving is declared again
         else if (runs && MayDefer(group))
             group.DeferredEdit = new(common, [.. group.Resources.Skip(common).Select(resource => AsPrevious(resource, declared))]);

@@ -20,6 +20,7 @@ internal static class GroupStatus
             Error = Sentence.TextOrNull(failures.Error),
             RunsUpTo = RunsInPart(group) ? group.Resources[group.Established.Count - 1].Name : null,
             DeferredEdit = group.DeferredEdit,
+            HoldRemainingMs = group.Hold is { } hold ? Math.Max(0, (long)Math.Ceiling((hold.Until - now).TotalSeconds)) * 1_000 : null,
         };
         if (failures.Error is null && group.Established.FailedAppend is { } append)
             return With(append.Resource, append.Error, append.Count, append.At);

@@ -19,7 +19,7 @@ internal sealed class InheritedGroups(
         foreach (var group in groups.All)
         {
             if ((!group.Idle && group.State != GroupState.Started) || group.Migration.Report != default
-                || group.DeferredRestart is not null)
+                || group.DeferredRestart is not null || group.Hold is not null)
                 return null;
             var differs = groups.IsIncomplete(group) || group is { Established.FailedAppend: not null } or { DeferredEdit: not null };
             if (differs && !resumesUnedited)

@@ -15,6 +15,7 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// AwaitingMigration            CancelMigration   Stopped
 /// Stopped, Failed              BeginStart        Changing(Start)
 /// AwaitingMigration            BeginStart        Changing(Start)
+/// Running                      BeginHold         LeftRunning, or Running without VIPs and routes
 /// LeftRunning                  BeginStart        Changing(Resume)
 /// Running                      BeginStart        Changing(Append)
 /// Running                      BeginRestart      Changing(Restart)
@@ -84,6 +85,14 @@ internal sealed class LocalGroup(string name)
 
     public DeferredRestart? DeferredRestart { get; set; }
 
+    /// <summary>It ends with the next start or stop.</summary>
+    public GroupHold? Hold { get; set; }
+
+    /// <summary>It has been held since its last start or stop.</summary>
+    public bool WasHeld { get; private set; }
+
+    public bool HasNetwork => Resources.Any(GroupServices.IsNetwork);
+
     /// <summary>A restart in place that is passed on is due or under way.</summary>
     public bool Restarting => Phase is not Blocked && (DeferredRestart is { PassesOn: true } || Change?.OpenRestart is { PassesOn: true });
 
@@ -144,7 +153,7 @@ internal sealed class LocalGroup(string name)
 
     public LocalMigration Migration { get; } = new();
 
-    public GroupEntry Report => new(Name, State, Obeyed.Term, Obeyed.Number, ReportedFailures)
+    public GroupEntry Report => new(Name, State, ReportedOrder.Term, ReportedOrder.Number, ReportedFailures)
     {
         Hash = Idle ? 0 : _hash,
         Proven = ProvenCount is null ? 0 : ProvenHash,
@@ -156,6 +165,9 @@ internal sealed class LocalGroup(string name)
         Restarting = Restarting,
         LacksLink = Conditions.LacksLink,
     };
+
+    /// <summary>A coordinator orders the VIPs of a group that is starting without an order.</summary>
+    private (ulong Term, uint Number) ReportedOrder => Hold is not null && Phase is LeftRunning ? default : Obeyed;
 
     /// <summary>The change that is under way or blocked.</summary>
     private GroupChange? Change => (Phase as Changing)?.Change ?? (Phase as Blocked)?.Interrupted;
@@ -203,6 +215,18 @@ internal sealed class LocalGroup(string name)
         Resources = resources;
         return BeginChange(change, Established, now);
     }
+
+    public void BeginHold(GroupHold hold, Instant now)
+    {
+        Require(Phase is Running);
+        if (HasNetwork)
+            BeginAttempt(new LeftRunning(), now);
+        Hold = hold with { IsOffNetwork = !HasNetwork };
+        WasHeld = true;
+    }
+
+    /// <summary>It is held, and an order of this term cannot bring its VIPs back.</summary>
+    public bool AwaitsViewAfter(ulong term) => Phase is LeftRunning && term <= Hold?.Term;
 
     public ChangeGroup BeginRestart(string resource, bool passesOn, Instant now)
     {
@@ -363,7 +387,12 @@ internal sealed class LocalGroup(string name)
         return new ChangeGroup(Name, Attempt, change);
     }
 
-    private void BeginAttempt(GroupPhase phase, Instant now) => (Phase, Attempt, Since) = (phase, Attempt + 1, now);
+    private void BeginAttempt(GroupPhase phase, Instant now)
+    {
+        (Phase, Attempt, Since) = (phase, Attempt + 1, now);
+        Hold = null;
+        WasHeld = false;
+    }
 
     private void Require(bool allowed, [CallerMemberName] string transition = "")
     {

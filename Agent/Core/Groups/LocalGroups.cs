@@ -35,7 +35,12 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
         }
     }
 
-    public bool AnyNeedsLease => Array.Exists(_all, group => group is { Idle: false, NeedsLease: true });
+    /// <summary>A held group does not once its VIPs are gone, unless a watchdog may still be fed on the strength of the lease.</summary>
+    public bool AnyNeedsLease => self.HasWatchdog
+        ? Array.Exists(_all, group => group is { Idle: false, NeedsLease: true })
+        : Array.Exists(_all, group => group is { Idle: false, NeedsLease: true, Hold: not { IsOffNetwork: true } });
+
+    public bool AnyIsHeld => Array.Exists(_all, group => group.Hold is not null);
 
     /// <summary>Nothing is left but what maintenance leaves alone.</summary>
     public bool AllStopped => Array.TrueForAll(_all, group => group.Idle || IsLeftAlone(group));

@@ -76,8 +76,12 @@ internal sealed class OrderFollower(
         }
     }
 
-    private bool MayResume(LocalGroup group, Group declared, OrderContext context) =>
-        !group.ResumesUnedited || formerVips.AreFree(group, declared, context.PossibleHolders);
+    private bool MayResume(LocalGroup group, Group declared, OrderContext context)
+    {
+        if (group.Hold is { IsOffNetwork: false } || group.AwaitsViewAfter(context.Term))
+            return false;
+        return !group.ResumesUnedited || formerVips.AreFree(group, declared, context.PossibleHolders);
+    }
 
     /// <summary>What a start order starts. The coordinator appends the rest, whose failure then stops nothing.</summary>
     private static Group FirstStep(LocalGroup group, Group declared, OrderContext context)

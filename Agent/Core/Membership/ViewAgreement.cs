@@ -122,12 +122,13 @@ internal sealed class ViewAgreement
 
     /// <summary>Accepts what may be accepted and proposes what should be; true when the accepted view changed.</summary>
     /// <param name="hasTurn">This node proposes even if it is not preferred.</param>
-    public bool Advance(NodeSet partition, bool hasTurn)
+    /// <param name="renews">This node proposes even the members of an installed view again.</param>
+    public bool Advance(NodeSet partition, bool hasTurn, bool renews)
     {
         var before = Accepted;
         AcceptBest(partition);
-        Propose(partition, hasTurn);
-        if (Accepted.Members != _refusedMembers && Installed)
+        Propose(partition, hasTurn, renews && Accepted == before && Accepted.Members == partition);
+        if ((Accepted.Members != _refusedMembers && Installed) || !_quorum.Quorate(partition))
             (_refusedMembers, _retryAt) = (NodeSet.None, Instant.Past); // if that partition returns, it is proposed without a back-off
         LogInstalled();
         return Accepted != before;
@@ -177,8 +178,9 @@ internal sealed class ViewAgreement
             ("coordinator", _cluster.Name(view.Id.Proposer)));
     }
 
-    private void Propose(NodeSet partition, bool hasTurn)
+    private void Propose(NodeSet partition, bool hasTurn, bool renews)
     {
+        hasTurn |= renews;
         hasTurn |= _proposers.TakeTurn(MayLackProposer(partition) ? partition : NodeSet.None);
         if (!(hasTurn || _proposers.IsPreferred(partition, Accepted)) || !_quorum.Quorate(partition))
         {
@@ -187,7 +189,7 @@ internal sealed class ViewAgreement
             return;
         }
 
-        if (!EveryoneSees(partition) || IsProposed(partition))
+        if (!EveryoneSees(partition) || (IsProposed(partition) && !renews))
             return;
         if (!hasTurn && partition == _refusedMembers && _step.Now < _retryAt)
             return;

@@ -57,5 +57,8 @@ public enum AttributeAccess
 public sealed record AttributeStatus(
     AttributeAccess Access, AttributeTable Table, IReadOnlyList<(ulong Id, AttributeOutcome Outcome)> Answers) : Effect
 {
+    /// <value>The nodes on which a held copy may run, although the table shows none.</value>
+    public IReadOnlyList<string> UnseenCopies { get; init; } = [];
+
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }

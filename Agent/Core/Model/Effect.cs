@@ -39,6 +39,21 @@ public sealed record StopGroup(string Group, uint Attempt, string Reason) : Effe
 }
 
 /// <summary>
+/// Remove the group's VIPs and routes without resets, end its monitors, and leave its services running. If it had any to remove, answer
+/// with <see cref="GroupResult"/>: Starting, or Blocked. <see cref="GroupChange.Resume"/> then brings them back.
+/// </summary>
+public sealed record HoldGroup(string Group, uint Attempt) : Effect
+{
+    public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
+}
+
+/// <summary>Ends the hold of a group without VIPs and routes.</summary>
+public sealed record ResumeMonitors(string Group) : Effect
+{
+    public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
+}
+
+/// <summary>
 /// Fence the node, trying its devices in the order of the topology until one succeeds. Answer with <see cref="NodeFenced"/> or
 /// <see cref="FenceFailed"/>. A repeated request joins the one under way.
 /// </summary>

@@ -26,7 +26,7 @@ public abstract record GroupChange
     /// <summary>All resources start.</summary>
     public sealed record Start(IReadOnlyList<Resource> Resources, Instant LeaseEnd) : Acquire(Resources, LeaseEnd);
 
-    /// <summary>An earlier incarnation left the services running, so only the other resources start.</summary>
+    /// <summary>A hold or an earlier incarnation left the services running, so only the other resources start.</summary>
     public sealed record Resume(IReadOnlyList<Resource> Resources, Instant LeaseEnd) : Acquire(Resources, LeaseEnd);
 
     /// <summary>The group has the first <paramref name="Keeps"/> resources already, and those after them start.</summary>

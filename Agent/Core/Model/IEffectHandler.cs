@@ -9,6 +9,10 @@ public interface IEffectHandler
 
     void Handle(StopGroup effect);
 
+    void Handle(HoldGroup effect);
+
+    void Handle(ResumeMonitors effect);
+
     void Handle(FenceNode effect);
 
     void Handle(WithdrawFencing effect);

@@ -56,4 +56,7 @@ public sealed record NodeStart
     /// this node's services once it has expired.
     /// </value>
     public TimeSpan Watchdog { get; init; }
+
+    /// <value>For a prediction, which has no attributes: the clones whose primary reports synchronous standbys.</value>
+    public IReadOnlyList<string> SynchronousClones { get; init; } = [];
 }

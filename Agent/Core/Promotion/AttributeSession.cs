@@ -29,6 +29,9 @@ public sealed class AttributeSession(string node, IRoutineClock clock, Action<No
     /// <value>The last committed table, which may be out of date.</value>
     public AttributeTable Table => _status.Table;
 
+    /// <inheritdoc cref="AttributeStatus.UnseenCopies"/>
+    internal IReadOnlyList<string> UnseenCopies => _status.UnseenCopies;
+
     internal IRoutineClock Clock => clock;
 
     /// <summary>The table with the writes that were made without quorum.</summary>

@@ -39,7 +39,7 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     /// <value>No copy has run or been starting for longer than a recovery takes.</value>
     public bool AreAllStopped { get; private set; }
 
-    public CopyComparison Copies => new(session.Table, host.Clone.Name, host.Nodes);
+    public CopyComparison Copies => new(session.Table, host.Clone.Name, host.Nodes) { Unseen = session.UnseenCopies };
 
     private RoutineJob Looks => field ??= new(session.Clock, Look);
 

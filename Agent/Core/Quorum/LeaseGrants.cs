@@ -82,6 +82,12 @@ internal sealed class LeaseGrants
     public Instant GrantedUntil(int other) => Instant.Max(_given[other].Until, Instant.Min(_forgotten[other], _quarantine));
 
     /// <summary>
+    /// The same for the next process, without the rest of initdead. That process begins its own, which the peer's first packet ends.
+    /// </summary>
+    public Instant ToHandOver(int other) =>
+        GrantsUnknown ? GrantedUntil(other) : Instant.Max(_given[other].Until, Instant.Min(GrantedUntil(other), _self.Started + Longest));
+
+    /// <summary>
     /// For an accepted packet. No lease that the peer holds is longer than the one that it requests, which also bounds a forgotten grant.
     /// </summary>
     public void Received(int other, Heartbeat packet)

@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Replication;
 /// <summary>This node's part in keeping the cluster's attributes. docs/dev/protocol.md argues why a read is never out of date.</summary>
 internal sealed class Attributes(
     StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, ViewAgreement views, LeaseGrants grants,
-    Latecomers latecomers, AttributeRegister register, AttributeWriter writer)
+    Latecomers latecomers, UnseenCopies unseen, AttributeRegister register, AttributeWriter writer)
 {
     private readonly AttributeRequests _requests = new(step);
     private AttributeStatus _status = new(AttributeAccess.NoQuorum, register.Table, []);
@@ -52,6 +52,8 @@ internal sealed class Attributes(
         var committed = isCommitted ? register.Table : wasCommitted ? before.Table : null;
         if (committed is not null)
             _requests.Committed(committed.Members.FirstOrDefault(member => member.Incarnation == self.Incarnation));
+        if (committed is not null)
+            unseen.Update(committed);
         Report(Access(hasLease, committed is not null), committed ?? _status.Table);
         // A view's first table needs no lease, because a change of the voters waits for it also under freeze.
         // If all voters have lost their disks, a node without a vote may bring the table within initdead.
@@ -62,8 +64,8 @@ internal sealed class Attributes(
             : Instant.Never;
         var record = IsAnyPeerBehind() ? register.Record : register.Record with { Table = null };
         Entry = new(record, register.Vouches, settledAt <= step.Now, _requests.NextWrite);
-        NextDeadline = ((Instant[])[writesAt, settledAt, _obstacleCountsAt, _requests.NextDeadline]).Where(at => at > step.Now)
-            .Aggregate(Instant.Never, Instant.Min);
+        NextDeadline = ((Instant[])[writesAt, settledAt, _obstacleCountsAt, _requests.NextDeadline, unseen.NextDeadline])
+            .Where(at => at > step.Now).Aggregate(Instant.Never, Instant.Min);
         return before != register.Record;
     }
 
@@ -95,8 +97,9 @@ internal sealed class Attributes(
     private void Report(AttributeAccess access, AttributeTable table)
     {
         _requests.Expire(all: access is not (AttributeAccess.Current or AttributeAccess.Joining));
-        if (Entry is null || access != _status.Access || !ReferenceEquals(table, _status.Table) || _requests.HasAnswers)
-            step.Effects.Add(_status = new(access, table, _requests.TakeAnswers()));
+        var isNews = !ReferenceEquals(table, _status.Table) || !ReferenceEquals(unseen.Names, _status.UnseenCopies);
+        if (Entry is null || access != _status.Access || isNews || _requests.HasAnswers)
+            step.Effects.Add(_status = new(access, table, _requests.TakeAnswers()) { UnseenCopies = unseen.Names });
     }
 
     /// <summary>Until then a node outside the view may hold a lease, and answer reads from its own table.</summary>

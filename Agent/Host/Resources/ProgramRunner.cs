@@ -105,8 +105,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     public void Stop(string group, Resource resource, Action<Sentence?> done)
     {
         ArgumentNullException.ThrowIfNull(resource);
-        if (_monitored.TryRemove(resource, out var monitoring))
-            monitoring.Cancel(); // a status program that hangs would hold the stop up
+        EndMonitor(resource); // a status program that hangs would hold the stop up
         _migrations.Abort(group);
         _probes.Cancel(group);
         Of(group).Post(() =>
@@ -163,6 +162,12 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         var monitoring = new CancellationTokenSource();
         if (resource.MonitorIntervalMs > 0 && !GroupConditions.IsStoredScript(resource) && _monitored.TryAdd(resource, monitoring))
             MonitorLater(new Monitoring(group, resource, failed, monitoring.Token));
+    }
+
+    public void EndMonitor(Resource resource)
+    {
+        if (_monitored.TryRemove(resource, out var monitoring))
+            monitoring.Cancel();
     }
 
     public void AwaitEnd(string group, Resource resource, Action ended)

@@ -73,7 +73,7 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
 
     public void Stop(string group, Resource resource, Action<Sentence?> done)
     {
-        Unwatch(resource);
+        EndMonitor(resource);
         Post(group, done, async () =>
         {
             for (var until = Now + TimeSpan.FromMilliseconds(resource.StopTimeoutMs); Now < until;
@@ -115,14 +115,14 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
     {
         if (word.Condition != ResourceCondition.Stopped)
             return;
-        Unwatch(resource);
+        EndMonitor(resource);
         ended();
     });
 
     public void Retain(string group, Resource resource, Action<bool> done) => Find(group, [resource], runs =>
     {
         if (runs)
-            Unwatch(resource);
+            EndMonitor(resource);
         done(runs);
     });
 
@@ -149,7 +149,7 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
     private void Post<T>(string group, Action<T> done, Func<Routine<T>> work) =>
         After(TimeSpan.Zero, () => _ = _queues[group].Run(work).Then(done));
 
-    private void Unwatch(Resource resource)
+    public void EndMonitor(Resource resource)
     {
         if (_watched.Remove(resource.Name, out var watch))
             watch.Cancel();

@@ -22,6 +22,8 @@ internal static class HistoryDraw
     {
         if (plan.Database)
             return DatabaseDraw.Draw(plan);
+        if (plan.Pauses)
+            return PauseDraw.Draw(plan);
         var random = new Prng(plan.Seed);
         var cluster = new ClusterDraw(random, plan);
         var tale = new Tale($"Drawn from seed {plan.Seed}.", cluster.Declare(random.Next()));
@@ -56,6 +58,7 @@ internal static class HistoryDraw
         if (new Prng(~plan.Seed) is var own && own.OneIn(3) && plan is { Guests: false, Drbd: false })
             DisturbDelivery(tale, own, cluster);
         ForkDraw.Append(tale, plan);
+        PauseDraw.Append(tale, plan);
         return tale.Text();
     }
 

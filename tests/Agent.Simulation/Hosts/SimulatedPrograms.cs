@@ -69,8 +69,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
 
     public void Stop(string group, Resource resource, Action<Sentence?> done)
     {
-        _routes.Remove(resource.Identity);
-        _doomed.Remove(resource.Identity);
+        EndMonitor(resource);
         _blocked.Remove(resource.Identity);
         Hypervisor.Interrupt(group);
         if (resource is not RouteResource)
@@ -93,6 +92,12 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
                 _machine.Kernel.Services.Remove(late.Identity);
             done([.. order.Resources.Where(resource => _machine.Kernel.Services.Contains(resource.Identity))]);
         }));
+
+    public void EndMonitor(Resource resource)
+    {
+        _routes.Remove(resource.Identity);
+        _doomed.Remove(resource.Identity);
+    }
 
     public void AwaitEnd(string group, Resource resource, Action ended) => _blocked[resource.Identity] = ended;
 

@@ -58,6 +58,8 @@ internal sealed class OperatorLog
         EventKind.LeaseLost when data["groups"].Length > 0 => $"right to run is over: {data["groups"]}",
         EventKind.PromiseWaiting => $"{data["group"]} waits until {data["peer"]} has surely let go",
         EventKind.GroupStopping => $"releasing resource group {data["group"]} ({data["reason"]})",
+        EventKind.GroupHeld => $"holding the services of {data["group"]}",
+        EventKind.NetworkPaused => $"the network paused; moved or restarted: {(data["groups"] is "" ? "nothing" : data["groups"])}",
         EventKind.GroupStopped => $"{data["group"]} released",
         EventKind.GroupStarting => $"acquiring resource group {data["group"]}",
         EventKind.GroupStarted => $"{data["group"]} acquired",

@@ -13,6 +13,10 @@ public sealed partial class AgentLoop : IEffectHandler
 
     void IEffectHandler.Handle(StopGroup effect) => _stops.Take(effect.Group, effect, _topology);
 
+    void IEffectHandler.Handle(HoldGroup effect) => _groups.Hold(effect);
+
+    void IEffectHandler.Handle(ResumeMonitors effect) => _groups.ResumeMonitors(effect.Group);
+
     void IEffectHandler.Handle(FenceNode effect)
     {
         _parts.Fencing.Fence(_topology, effect.Node, refusal =>

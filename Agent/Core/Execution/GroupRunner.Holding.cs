@@ -1,0 +1,58 @@
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Core.Execution;
+
+/// <summary>A hold: the group's VIPs and routes go and return, while its services keep running.</summary>
+public sealed partial class GroupRunner
+{
+    public void Hold(HoldGroup order)
+    {
+        ArgumentNullException.ThrowIfNull(order);
+        if (!_runs.TryGetValue(order.Group, out var run))
+            return;
+        foreach (var resource in run.Resources)
+            programs.EndMonitor(resource);
+        if (!run.Resources.Any(GroupServices.IsNetwork))
+            return;
+        run.HeldAddresses = [.. run.Addresses];
+        StopAll(run, failure: null);
+        run.Phase = RunPhase.Holding;
+        run.Attempt = order.Attempt;
+        run.Change = new GroupChange.Resume(run.Resources, Instant.Past);
+        Advance(run);
+    }
+
+    public void ResumeMonitors(string group)
+    {
+        if (_runs.TryGetValue(group, out var run))
+            Monitor(run);
+    }
+
+    /// <summary>Right to left, as in a stop.</summary>
+    private void HoldNext(GroupRun run)
+    {
+        if (run.Started == 0)
+        {
+            run.Phase = RunPhase.Held;
+            ports.Answer(new GroupResult(run.Group, run.Attempt, GroupState.Starting));
+        }
+        else if (GroupServices.IsNetwork(run.Resources[run.Started - 1]))
+        {
+            StopOne(run, run.Resources[run.Started - 1]);
+        }
+        else
+        {
+            run.Started--;
+        }
+    }
+
+    /// <summary>The run keeps its resources, because the program runner knows them by reference.</summary>
+    private void ResumeHeld(GroupRun run, ChangeGroup order)
+    {
+        run.BeginChange(order.Attempt, order.Change);
+        run.Required = int.MaxValue;
+        Advance(run);
+    }
+}
