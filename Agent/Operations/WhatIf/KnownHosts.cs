@@ -27,10 +27,10 @@ internal sealed class KnownHosts
         _failing = [.. topology.Groups.SelectMany(group => group.Resources).Where(resource => failed.Contains(resource.Name))];
 
         // Redis can demand standbys too, but does not wait for them.
-        var postgres = topology.Groups.SelectMany(group => group.Resources).Where(r => r is OcfResource { Type: "pgsql" or "pgsqlms" });
+        var waiting = topology.Groups.SelectMany(group => group.Resources).Where(r => r is OcfResource { Type: not "redis" });
         var demanding = ClusterView.Of(status).Reports.SelectMany(report => report.Copies ?? [])
             .Where(copy => copy is { Primary: true, NeededStandbys: > 0 }).Select(copy => copy.Resource);
-        SynchronousClones = [.. postgres.Select(clone => clone.Name).Intersect(demanding, StringComparer.Ordinal)];
+        SynchronousClones = [.. waiting.Select(clone => clone.Name).Intersect(demanding, StringComparer.Ordinal)];
     }
 
     /// <value>The clones whose primary acknowledges nothing without a standby.</value>

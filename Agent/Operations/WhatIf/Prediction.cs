@@ -20,6 +20,8 @@ public sealed class Prediction
     /// <summary>An agent takes a ping group for lost after three rounds without an answer.</summary>
     private static readonly TimeSpan PingLostAfter = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan PingRound = TimeSpan.FromSeconds(1);
+
     private readonly ClusterStatus _status;
     private readonly ClusterTopology _topology;
     private readonly VirtualCluster _cluster;
@@ -221,7 +223,7 @@ public sealed class Prediction
         {
             var all = _cluster.Nodes.SelectMany(_ => topology.PingGroups, (node, group) => new PingLoss(node.Name, group.Name)).ToList();
             _cluster.Time.After(PingLostAfter, () => TellPings(topology, all));
-            _cluster.Time.After(length, () => TellPings(topology, question.PingsLost));
+            _cluster.Time.After(length + PingRound, () => TellPings(topology, question.PingsLost));
         }
 
         var watchdogs = _cluster.Nodes.Where(node => node.Watchdog > TimeSpan.Zero)

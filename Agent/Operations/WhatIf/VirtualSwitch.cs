@@ -31,8 +31,8 @@ internal sealed class VirtualSwitch(VirtualCluster cluster, ClusterTopology topo
 
         LookAtHosts(); // a link settles from when it was last seen down
         SetCarriers(isDown: false);
-        LookAtHosts();
         _onReturn.ForEach(due => due.Node.Take(due.Input));
+        LookAtHosts();
         cluster.Time.After(HostNeeds.Steady, LookAtHosts);
 
         void LookAtHosts() => tellConditions(needs.Look(topology.Groups, Now));

@@ -27,7 +27,8 @@ public sealed class SwitchRebootTests
     public void The_answer_is_what_the_simulator_does(string declarations, int seconds, string note)
     {
         var simulated = Started(declarations);
-        var answer = Ask(simulated.Status, seconds);
+        var primary = new CopyReport("db", Primary: true) { NeededStandbys = 1 }; // the simulator's reports have no copies
+        var answer = Ask(simulated.Status.With("host1", report => report with { Copies = [primary] }), seconds);
         var hasStopped = false;
         simulated.Cluster.Listener = (_, said) => hasStopped |= said.Kind == EventKind.GroupStopping;
         simulated.Do("the switch reboots");
@@ -38,7 +39,8 @@ public sealed class SwitchRebootTests
         var web = answer.Groups.Single(group => group.Group == "web");
         Assert.Contains(note, answer.Notes[0], StringComparison.Ordinal);
         Assert.Equal(hasStopped, answer.Timeline.Any(told => told.Kind == EventKind.GroupStopping));
-        Assert.Equal(Assert.Single(simulated.Cluster.Owners("web")), web.After);
+        var timeline = answer.Timeline.Select(told => $"{told.AtMs:0} {told.Node} {told.Kind} {string.Join(' ', told.Data.Values)}");
+        Assert.True(Assert.Single(simulated.Cluster.Owners("web")) == web.After, string.Join('\n', timeline));
         Assert.InRange(web.GapMs!.Value / 1_000, seconds, seconds + 1.5);
     }
 
