@@ -11,6 +11,10 @@ namespace ClusterPortal.Agent.Simulation;
 internal sealed class DecisionChecker(AgentProcess process)
 {
     private readonly Dictionary<string, (string Group, NodeSet Members)> _startedIn = new(StringComparer.Ordinal);
+
+    /// <summary>By held group: the last term that this node had accepted before the hold.</summary>
+    private readonly Dictionary<string, ulong> _heldIn = new(StringComparer.Ordinal);
+
     private View _accepted = View.None;
     private Heartbeat _sent = new();
 
@@ -31,6 +35,8 @@ internal sealed class DecisionChecker(AgentProcess process)
                 Starts(group, start, effects.Exists(e => e is MigrateGroup { Step: MigrationStep.Resume } resume && resume.Group == group));
             else if (effect is ChangeGroup changed)
                 ForgetStart(changed.Group);
+            else if (effect is HoldGroup held)
+                _heldIn[held.Group] = _accepted.Id.Term;
             if (effect is not SendHeartbeat { Packet: var packet })
                 continue;
             if (packet.Accepted != _accepted)
@@ -108,6 +114,8 @@ internal sealed class DecisionChecker(AgentProcess process)
         foreach (var resource in start.Resources.Skip((start as GroupChange.Append)?.Keeps ?? 0))
             _startedIn[resource.Identity] = (group, process.Core.AcceptedView.Members);
         PairChecker.Starts(process, start);
+        if (_heldIn.Remove(group, out var term) && start is GroupChange.Resume && process.Core.AcceptedView.Id.Term <= term)
+            throw Broken($"resumes {group} in the view in which its lease ended", 4);
         if (start.LeaseEnd <= process.Machine.Now && !ActiveActive.Covers(start.Resources))
             throw Broken($"starts {group} without the right to run", 2);
         if (migrated || start.Resources.Any(resource => resource.OnEveryMember))

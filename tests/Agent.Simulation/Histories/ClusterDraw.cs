@@ -157,8 +157,7 @@ internal sealed class ClusterDraw
         if (IsPair && _random.OneIn(2))
             lines.Add("heartbeats and VIPs share an interface");
         // A hold must end within the time in which a cluster has to settle.
-        if (HasServices)
-            lines.Add($"services are held for {seed % 6} s");
+        lines.Add($"services are held for {seed % 6} s");
         lines.Add($"everything takes its time by seed {seed}");
         return lines;
     }
