@@ -17,11 +17,12 @@ internal static class FootprintBenchmark
         Thread.Sleep(TimeSpan.FromSeconds(30)); // the heap has reached its size
         var ourMemory = Profile(ours);
         var theirMemory = Profile(theirs);
-        Console.WriteLine(Figures.Table("footprint", "The README's pair | ClusterPortal | keepalived",
-        [
-            $"Major faults in a takeover | {ourFaults} | {theirFaults}",
-            .. ourMemory.Zip(theirMemory, (our, their) => $"{our.Part} | {Megabytes(our.Mappings)} | {Megabytes(their.Mappings)}"),
-        ]));
+        var rows = ourMemory.Zip(theirMemory, (our, their) => $"{our.Part} | {Megabytes(our.Mappings)} | {Megabytes(their.Mappings)}")
+            .ToList();
+        Console.Write(Figures.Table("footprint", "The README's pair | ClusterPortal | keepalived",
+            [$"Major faults in a takeover | {ourFaults} | {theirFaults}", rows[0]]));
+        // The manual has only the total, so its parts are printed and not saved.
+        Console.WriteLine(string.Concat(rows.Skip(1).Select(row => $"| {row} |\n")));
     }
 
     /// <summary>Of the standby, after a cold start and the eviction of what it has not locked.</summary>
