@@ -55,13 +55,29 @@ public sealed class ManualNavigationTests : Circuit
     [InlineData("guides/floating-ip#a-floating-ip", "guides/floating-ip#vip-tasks")]
     [InlineData("events#path-down", "events#path-down")]
     [InlineData("events#nothing", "events#nothing")]
-    public void A_released_link_leads_to_where_its_text_is_now(string link, string target)
-    {
-        var navigation = Services.GetRequiredService<NavigationManager>();
-        navigation.NavigateTo("manual/" + link);
-        Render<ManualPage>(p => p.Add(m => m.Address, link.Split('#')[0]));
+    public void A_released_link_leads_to_where_its_text_is_now(string link, string target) =>
+        Assert.EndsWith("manual/" + target, Follow(link), StringComparison.Ordinal);
 
-        Assert.EndsWith("manual/" + target, navigation.Uri, StringComparison.Ordinal);
+    [Theory]
+    [InlineData("comparison", "concepts#compared-with-keepalived-and-pacemaker")]
+    [InlineData("comparison#what-is-proven", "limits#what-is-untested")]
+    [InlineData("zh-Hans/comparison", "zh-Hans/concepts#与-keepalived-和-pacemaker-的比较")]
+    [InlineData("zh-Hans/comparison#哪些功能已经过验证", "limits#what-is-untested")]
+    [InlineData("platforms", "install#platforms")]
+    [InlineData("platforms#run-in-a-container", "install#run-in-a-container")]
+    [InlineData("dev/measurements", "figures")]
+    [InlineData("dev/measurements#many-vips", "figures")]
+    [InlineData("dev/measurements#the-agents-memory", "dev/architecture#the-agents-memory")]
+    [InlineData("limits#what-has-been-tested", "limits#what-is-untested")]
+    [InlineData("figures#each-packet", "figures#throughput")]
+    [InlineData("figures#safety", "limits#safety")]
+    public void A_link_to_merged_text_leads_to_a_section_that_exists(string link, string target)
+    {
+        Assert.EndsWith("manual/" + target, Follow(link), StringComparison.Ordinal);
+        var article = ManualArticle.Find(target.Split('#')[0]);
+        Assert.NotNull(article);
+        if (target.Split('#') is [_, var anchor])
+            Assert.True(article.Has(anchor));
     }
 
     [Fact]
@@ -89,4 +105,12 @@ public sealed class ManualNavigationTests : Circuit
     public void A_pipe_in_a_table_has_no_backslash() => Assert.Contains(
         Render<ManualPage>(p => p.Add(m => m.Address, "cli")).FindAll("td code"),
         code => code.TextContent == "--allow interruption|none|stop");
+
+    private string Follow(string link)
+    {
+        var navigation = Services.GetRequiredService<NavigationManager>();
+        navigation.NavigateTo("manual/" + link);
+        Render<ManualPage>(p => p.Add(m => m.Address, link.Split('#')[0]));
+        return Uri.UnescapeDataString(navigation.Uri);
+    }
 }

@@ -23,7 +23,7 @@ public sealed class ManualQuestionTests
     [InlineData("guides/lvs-nat#add-a-real-server", "snat")]
     [InlineData("everyday#", "sticky sessions", "change the weight of a backend", "Where is the config file?", "maintenance mode")]
     [InlineData("troubleshooting#", "both nodes have the VIP", "VIP keeps flapping")]
-    [InlineData("platforms#", "Does it run in a container?", "in front of Kubernetes", "Does it run on VMware or OpenStack?")]
+    [InlineData("install#run-", "Does it run in a container?", "in front of Kubernetes", "Does it run on VMware or OpenStack?")]
     [InlineData("troubleshooting#where", "logs", "Where are the logs?", "log file")]
     [InlineData("guides/floating-ip#run-a-script", "run a script after a failover")]
     [InlineData("guides/floating-ip#check-with", "check script")]

@@ -10,6 +10,8 @@ public static class ManualMoves
         var page = ManualArticle.Find(address);
         if (page is not null && (anchor is "" || page.Has(anchor)))
             return null;
+        if (MergedSection(address, anchor) is { } merged)
+            return $"{ManualFiles.Root}/{merged}";
         var renamed = anchor switch
         {
             "problem-codes" => "problems",
@@ -24,6 +26,7 @@ public static class ManualMoves
             "tunnelling-tun" => "lvs-with-tunnels",
             "test-a-failover" => "rehearse-a-failover",
             "4-test-a-failover" => "4-rehearse-a-failover",
+            "what-has-been-tested" or "what-is-proven" or "哪些功能已经过验证" => "what-is-untested",
             _ => anchor,
         };
         if (page is not null && page.Has(renamed))
@@ -31,11 +34,29 @@ public static class ManualMoves
         // Many problems share their code with an event. Any other name that several pages have would lead into the wrong guide.
         var holders = ManualContents.In("en").SelectMany(part => part).Where(entry => entry.Article.Has(renamed)).ToList();
         var holder = holders is [var only] ? only : holders.Find(entry => entry.Address == "problems");
-        return holder is not null ? $"{holder.Link}#{renamed}" : (page, address) switch
-        {
-            (null, "draft-checks") => ManualFiles.Root + "/changes",
-            (null, "dev/behaviour") => ManualFiles.Root + "/dev/protocol",
-            _ => null,
-        };
+        if (holder is not null)
+            return $"{holder.Link}#{renamed}";
+        return Successor(address) is { } successor ? $"{ManualFiles.Root}/{successor}" : null;
     }
+
+    /// <summary>Where the text of a section is now that has lost its own heading.</summary>
+    private static string? MergedSection(string? address, string anchor) => (address, anchor) switch
+    {
+        ("figures", "each-packet") => "figures#throughput",
+        ("figures", "recorded-downtime") => "served",
+        ("figures", "safety") => "limits#safety",
+        _ => null,
+    };
+
+    /// <summary>What has taken the place of a page that was removed.</summary>
+    private static string? Successor(string? address) => address switch
+    {
+        "comparison" => "concepts#compared-with-keepalived-and-pacemaker",
+        "zh-Hans/comparison" => "zh-Hans/concepts#与-keepalived-和-pacemaker-的比较",
+        "platforms" => "install#platforms",
+        "draft-checks" => "changes",
+        "dev/behaviour" => "dev/protocol",
+        "dev/measurements" => "figures",
+        _ => null,
+    };
 }
