@@ -66,7 +66,7 @@ public sealed class ManualNavigationTests : Circuit
     [InlineData("platforms", "install#platforms")]
     [InlineData("platforms#run-in-a-container", "install#run-in-a-container")]
     [InlineData("dev/measurements", "figures")]
-    [InlineData("dev/measurements#many-vips", "figures")]
+    [InlineData("dev/measurements#many-vips", "figures#many-vips-and-routed-vips")]
     [InlineData("dev/measurements#the-agents-memory", "dev/architecture#the-agents-memory")]
     [InlineData("limits#what-has-been-tested", "limits#what-is-untested")]
     [InlineData("figures#each-packet", "figures#throughput")]

@@ -82,6 +82,16 @@ public sealed class ManualQuestionTests
     [InlineData("everyday#run-a-cron", "cron job")]
     [InlineData("everyday#keep-two", "keep two groups apart")]
     [InlineData("everyday#raise", "start timeout")]
+    [InlineData("guides/pair#bind", "haproxy bind to vip")]
+    [InlineData("guides/floating-ip#start-a-service", "start service only on master")]
+    [InlineData("guides/floating-ip#failback", "preempt delay")]
+    [InlineData("portal#change", "change portal address")]
+    [InlineData("limits#how-many", "how many vips")]
+    [InlineData("limits#what-is-untested", "What is untested?")]
+    [InlineData("troubleshooting#false", "false failover packet loss")]
+    [InlineData("everyday#balance", "range of ports", "80 and 443 with one persistence")]
+    [InlineData("install#install-offline", "install without internet access", "offline install")]
+    [InlineData("guides/backup#leave", "leave a portal")]
     public void The_search_puts_the_answer_first(string answer, params string[] questions) => Assert.All(questions, question =>
         Assert.StartsWith("manual/" + answer, ManualSearch.Find(question, "en")[0].Link, StringComparison.Ordinal));
 

@@ -27,6 +27,9 @@ public static class ManualMoves
             "test-a-failover" => "rehearse-a-failover",
             "4-test-a-failover" => "4-rehearse-a-failover",
             "what-has-been-tested" or "what-is-proven" or "哪些功能已经过验证" => "what-is-untested",
+            "start-a-service-where-the-vip-is" => "start-a-service-only-on-the-master-where-the-vip-is",
+            "give-the-portal-a-new-host-name-or-url" => "change-the-portals-address-host-name-or-url",
+            "sizes" => "how-many-vips-groups-and-nodes-sizes",
             _ => anchor,
         };
         if (page is not null && page.Has(renamed))
@@ -42,8 +45,9 @@ public static class ManualMoves
     /// <summary>Where the text of a section is now that has lost its own heading.</summary>
     private static string? MergedSection(string? address, string anchor) => (address, anchor) switch
     {
+        ("dev/measurements", "many-vips") => "figures#many-vips-and-routed-vips",
         ("figures", "each-packet") => "figures#throughput",
-        ("figures", "recorded-downtime") => "served",
+        ("figures", "recorded-downtime") => "served#the-downtime-of-a-failover",
         ("figures", "safety") => "limits#safety",
         _ => null,
     };
