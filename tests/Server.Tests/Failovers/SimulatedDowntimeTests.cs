@@ -57,6 +57,21 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
         Assert.True(move is { IsClose: true, ClientMs: > 1_000 }, move.ToString());
     }
 
+    [Theory]
+    [InlineData("192.0.2.1, service httpd", "fence device for host1", EventKind.QuorumLost)]
+    [InlineData("192.0.2.1, service httpd", "host1 has a watchdog of 31 s", EventKind.QuorumLost)]
+    [InlineData("service httpd", "fence device for host1", OrderCause.NodeLost)]
+    [InlineData("service httpd", "host1 has a watchdog of 31 s", EventKind.QuorumLost)]
+    public void An_owner_that_holds_in_vain_has_an_ordinary_failover(string resources, string proof, string cause)
+    {
+        var history = WatchedHistory.Of($"A hold.\n3 nodes\n{proof}\ngroup web of {resources}\n"
+            + "power on host1, host2, host3\nafter 10 s\ncut host1 from host2, host3\nafter 50 s");
+
+        var move = Assert.Single(ComparedMove.Of(history.Tenures, history.Events));
+        Assert.True(move.IsTrue, move.ToString());
+        Assert.Equal(cause, move.Record!.Cause);
+    }
+
     [Fact]
     [Trait("Suite", "extended")]
     public void The_record_agrees_with_the_client_in_every_scenario()
