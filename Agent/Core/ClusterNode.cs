@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Coordination;
 using ClusterPortal.Agent.Core.Fencing;
 using ClusterPortal.Agent.Core.Groups;
+using ClusterPortal.Agent.Core.Holding;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
@@ -97,7 +98,7 @@ public sealed partial class ClusterNode
         _connectivity = new Connectivity(_step, _cluster, _peers, _quorum);
         _views = new ViewAgreement(_step, _cluster, _self, _peers, _quorum, stored?.TermCeiling ?? 0);
         _latecomers = new Latecomers(_step, _cluster, _peers, _quorum, _views);
-        _groups = new NodeGroups(_step, _cluster, _self, _peers, _quorum, start.Handover);
+        _groups = new NodeGroups(_step, _cluster, _self, _peers, () => _quorum.Exclusive, start.Handover);
         _fencer = new Fencer(_step, _cluster, _self, _peers, _quorum, _groups.Table);
         _absent = new AbsentNodes(_step, _cluster, _peers, _quorum, _grants, _fencer, stored?.AbsentNodes ?? []);
         _removed = new RemovedNodes(_cluster, _peers, _quorum, stored, start.Topology);
@@ -119,12 +120,10 @@ public sealed partial class ClusterNode
         _polls = new Polls(_step, _cluster, _peers);
         _promptGrants = new PromptGrants(_step, _cluster, _peers, _quorum, _grants);
         (_stakeOf, _acceptedBy) = (StakeOf, _views.AcceptedBy);
-        RestoreGroups(start);
         _mayRunLeaselessUntil = now + quarantine + _cluster.Initdead;
         _nextKeepalive = now;
         NextDeadline = now;
-        if (start.Handover is { } handover)
-            TakeOver(handover);
+        Restore(start);
     }
 
     /// <summary>Local indexes of node names; the packet codec needs it.</summary>
@@ -226,13 +225,15 @@ public sealed partial class ClusterNode
         new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
         new AttributeWriter(_step, _cluster, _self, _boot, _peers, _views, new CloneSequencer(_step, _coordinator.Forecasts.Of)));
 
-    private void RestoreGroups(NodeStart start)
+    private void Restore(NodeStart start)
     {
         _groups.Revisions.Apply();
         _groups.Proven.Restore(start.Persisted?.Proven ?? []);
         _groups.Yields.Restore(start);
         _groups.Inherited.AdoptRunning(start);
         _groups.Inherited.AdoptUnknown(start.Unstopped);
+        if (start.Handover is { } handover)
+            TakeOver(handover);
     }
 
     private void EvaluateNow() => _evaluateAt = _fixedTimerAt = _step.Now;

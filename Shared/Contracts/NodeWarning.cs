@@ -204,7 +204,7 @@ public static class NodeWarning
     /// <remarks>the kernel's words</remarks>
     public const string WatchdogRefused = "watchdog-refused";
 
-    /// <summary>The node holds a VIP with <c>trackCarrier: false</c> on an interface that has no carrier.</summary>
+    /// <summary>The node holds a VIP on an interface that has no carrier, and has not given its group up.</summary>
     /// <remarks>interface: its VIPs</remarks>
     public const string NoCarrier = "no-carrier";
 

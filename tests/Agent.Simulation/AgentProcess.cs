@@ -193,8 +193,7 @@ public sealed partial class AgentProcess
         foreach (var group in running)
             _orders[group] = (0, GroupState.Started);
         _gate.Install(_machine.Topology, _machine.Name);
-        if (_machine.Link != LinkState.Up || _cluster.Troubles.MissingInterface is not null || _machine.DeliveryFaults.Count > 0)
-            LookAtHost();
+        LookAtHost();
         if (_machine.Link != LinkState.Up)
             LinkChanged();
     }

@@ -29,7 +29,7 @@ internal sealed class FenceDevices(AgentProcess process)
     public void Withdraw(string node)
     {
         if (_delayed.Remove(node))
-            process.Enqueue(new FenceFailed(node, Sentence.Verbatim("it is back")));
+            process.Enqueue(new FenceFailed(node, FenceFailed.Dropped));
     }
 
     private void SwitchOff(string node)

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Configuration;
@@ -50,15 +51,21 @@ internal static class HoldLimits
             limits.Add(new(TimeSpan.Zero, HoldBound.NoProofAwaited));
         if (topology.FenceDevices.Any(device => device.Nodes.Contains(node, StringComparer.Ordinal) && LeavesNodeRunning(device)))
             limits.Add(new(TimeSpan.Zero, HoldBound.FabricFencing));
-        if (watchdog > TimeSpan.Zero)
-            limits.Add(new(watchdog > ShortestWatchdog ? (watchdog - ShortestWatchdog) / 2 : TimeSpan.Zero, HoldBound.Watchdog));
+        limits.Add(new(UnderWatchdog(watchdog), HoldBound.Watchdog));
         var roles = services.SelectMany(service => service.Resources).OfType<PrimaryResource>();
         if (roles.Any(role => !isSynchronous(role.Of) && !IsReplicatedDisk(topology, role.Of)))
             limits.Add(new(ForAsynchronousPrimary, HoldBound.AsynchronousPrimary));
         return limits.MinBy(limit => limit.Length);
     }
 
-    private static bool IsProofAwaited(ClusterTopology topology, Group group)
+    public static TimeSpan UnderWatchdog(TimeSpan watchdog)
+    {
+        if (watchdog == TimeSpan.Zero)
+            return TimeSpan.MaxValue;
+        return watchdog > ShortestWatchdog ? (watchdog - ShortestWatchdog) / 2 : TimeSpan.Zero;
+    }
+
+    public static bool IsProofAwaited(ClusterTopology topology, Group group)
     {
         if (!group.OnEveryMember)
             return group.Takeover != TakeoverPolicy.Timeout && group.Resources.Any(GroupTakeover.OutlivesAgent);
@@ -67,7 +74,7 @@ internal static class HoldLimits
     }
 
     private static bool LeavesNodeRunning(FenceDevice device) =>
-        device.Unfence == true || FenceParameters.IsFabric(device with { Agent = Path.GetFileName(device.Agent) });
+        device.Unfence == true || FenceParameters.IsFabric(device with { Agent = device.Agent.Split('/')[^1] });
 
     /// <summary>DRBD's handler freezes the writes of a primary without quorum.</summary>
     private static bool IsReplicatedDisk(ClusterTopology topology, string clone) =>
@@ -79,7 +86,7 @@ internal static class HoldLimits
         List<Group> found = [group];
         for (var i = 0; i < found.Count; i++)
         {
-            var required = found[i].Constraints.Where(c => c.Kind != ConstraintKind.Apart && !GroupOrder.IsOptional(c)).ToList();
+            var required = found[i].Constraints.Where(GroupServices.IsRequirement).ToList();
             var further = topology.Groups.Where(other => required.Exists(c => c.Group == other.Name) && !found.Contains(other)).ToList();
             found.AddRange(further);
         }

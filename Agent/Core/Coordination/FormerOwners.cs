@@ -21,6 +21,11 @@ internal sealed class FormerOwners(
     private readonly Dictionary<string, Tenure> _tenures = new(StringComparer.Ordinal);
     private bool _wasSplit;
 
+    /// <summary>While this node regains contact: the nodes that had a group before it lost it.</summary>
+    public NodeSet Returning => latecomers.HasContact && step.Now >= latecomers.RecoveredAt
+        ? NodeSet.None
+        : _tenures.Values.Where(tenure => tenure.Since < latecomers.LostAt).Aggregate(NodeSet.None, (all, one) => all.With(one.Node));
+
     /// <summary>-1: there is none.</summary>
     public int Of(string group) => _tenures.TryGetValue(group, out var tenure) ? tenure.Node : -1;
 

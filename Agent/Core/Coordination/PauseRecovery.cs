@@ -16,6 +16,9 @@ internal sealed class PauseRecovery(
         var former = formerOwners.Of(group.Name);
         if (former < 0 || !MayBeLate(former, group.Plan))
             return null;
+        // A VIP that moved now would take the services that follow it along.
+        if (latecomers.Awaited.Contains(former) && IsFollowedByHeldService(group.Name))
+            return new Wait(WaitReason.Reports, cluster.Name(former));
         var contactAt = formerOwners.OwnedBeforePause(former, group.Name) ? ContactReturnedAt() : Instant.Past;
         var until = Instant.Max(contactAt, LinkReturnedAt(group, former)) + (2 * cluster.Keepalive);
         if (until > step.Now)
@@ -46,6 +49,9 @@ internal sealed class PauseRecovery(
         return obstacles.Count > 0 && obstacles.All(obstacle => MayPass(obstacle) || obstacle.Kind == ObstacleKind.Failed);
     }
 
+    private bool IsFollowedByHeldService(string group) => GroupServices.StoppingWith(group, cluster.Topology)
+        .Any(other => other.Name != group && !other.OnEveryMember && HoldLimits.IsProofAwaited(cluster.Topology, other));
+
     private static bool IsMovedByOperator(GroupFacts facts) => facts.MoveTarget >= 0 && facts.MoveTarget != facts.Owner;
 
     private static bool MayPass(Obstacle obstacle) => obstacle.Kind is ObstacleKind.Condition or ObstacleKind.Host or ObstacleKind.PingLost
@@ -54,8 +60,10 @@ internal sealed class PauseRecovery(
     /// <summary>A needed service that starts anew must do so before the groups above it.</summary>
     private bool MayReturn(GroupInView needed)
     {
-        if (!GroupServices.AnyIn(needed.Declared) || !needed.Unreported.IsEmpty)
+        if (!needed.Unreported.IsEmpty)
             return true;
+        if (!GroupServices.AnyIn(needed.Declared))
+            return needed.StartedOn.IsEmpty || formerOwners.OwnedBeforePause(needed.Owner, needed.Name);
         if (!needed.Running.IsEmpty)
             return needed.Leaving.IsEmpty && !needed.Restarting;
         return formerOwners.Of(needed.Name) is >= 0 and var former && latecomers.Awaited.Contains(former);

@@ -22,12 +22,13 @@ internal sealed class PingScores(StepContext step, ClusterConfig cluster, LocalN
 
     public int Of(int member) => _effective[member];
 
-    public void Update(NodeSet members)
+    /// <param name="returning">Owners that a pause has cut off. A regained score counts at once, or their groups would move.</param>
+    public void Update(NodeSet members, NodeSet returning)
     {
         foreach (var member in members)
         {
             var score = member == cluster.Self ? self.PingScore : peers[member].Last!.PingScore;
-            if (!_known.Contains(member))
+            if (!_known.Contains(member) || (returning.Contains(member) && score > _effective[member]))
                 _effective[member] = score;
             else if (score != _reported[member])
                 SteadyAt = step.Now + Damping;

@@ -24,7 +24,7 @@ internal sealed class ViewPlanner(
     public PlacementInput InputFor(Dictionary<string, GroupInView> groups, CopyCheck copies)
     {
         moves.CancelOutside(members.All | latecomers.Awaited);
-        _pings.Update(members.All);
+        _pings.Update(members.All, formerOwners.Returning);
         wakeUp.By(_pings.SteadyAt);
         var (nodes, declared) = (cluster.Topology.Nodes, cluster.Topology.Groups);
         var (indexes, nodeFacts, groupFacts) = (new int[nodes.Count], new NodeFacts[nodes.Count], new GroupFacts[declared.Count]);

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
@@ -38,7 +37,7 @@ public sealed partial class GroupRunner
             run.Phase = RunPhase.Held;
             ports.Answer(new GroupResult(run.Group, run.Attempt, GroupState.Starting));
         }
-        else if (GroupServices.IsNetwork(run.Resources[run.Started - 1]))
+        else if (GoesInHold(run, run.Started - 1))
         {
             StopOne(run, run.Resources[run.Started - 1]);
         }
@@ -47,6 +46,10 @@ public sealed partial class GroupRunner
             run.Started--;
         }
     }
+
+    /// <summary>A route that comes before a service stays, because that service may need it to reach its storage, or to stop.</summary>
+    private static bool GoesInHold(GroupRun run, int position) => run.Resources[position].EndsWithLease
+        || (GroupServices.IsNetwork(run.Resources[position]) && !run.Resources.Skip(position).Any(GroupServices.IsService));
 
     /// <summary>The run keeps its resources, because the program runner knows them by reference.</summary>
     private void ResumeHeld(GroupRun run, ChangeGroup order)

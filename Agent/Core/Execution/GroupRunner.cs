@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -42,7 +41,7 @@ public sealed partial class GroupRunner(
         {
             if (run.TrackedVipOn(name) is not { } resource)
                 continue;
-            if (GroupServices.AnyStopsWith(run.Group, topology))
+            if (GroupServices.StoppingWith(run.Group, topology).Any())
                 ReportCarrier(run, resource, name);
             else
                 Failed(run, resource, AddressRunner.NoCarrier(name));

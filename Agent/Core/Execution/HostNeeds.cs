@@ -13,6 +13,12 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
     /// <summary>A switch port may forward only seconds after its carrier is up, and a bad cable flaps.</summary>
     public static readonly TimeSpan Steady = TimeSpan.FromSeconds(5);
 
+    /// <summary>A carrier that stays away for longer may be one that only the group's own service brings, as on a guest's bridge.</summary>
+    private static readonly TimeSpan LongestSwitchReboot = TimeSpan.FromMinutes(10);
+
+    /// <summary>By VIP or route behind a service that has had a carrier: since when it lacks it.</summary>
+    private readonly Dictionary<string, Instant> _carrierLostAt = new(StringComparer.Ordinal);
+
     private readonly Dictionary<string, (string Resource, Instant At)> _lacked = new(StringComparer.Ordinal);
 
     /// <value>By the name of a group with a director: what a failback to this node should wait for, or null.</value>
@@ -32,11 +38,12 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         var doubtful = new Dictionary<string, (string Resource, Sentence Trouble)>(StringComparer.Ordinal);
         foreach (var ((group, need, certain), place) in needs.Zip(places))
         {
+            var hasLostCarrier = !certain && HasLostCarrier(place, now);
             if (Trouble(place) is not { } trouble)
                 continue;
             if (certain)
                 lacking.TryAdd(group, (need.Name, trouble));
-            else if (place is { State: LinkState.NoCarrier, IsTunnel: false })
+            else if (hasLostCarrier)
                 doubtful.TryAdd(group, (need.Name, trouble));
         }
 
@@ -90,6 +97,17 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         ArgumentNullException.ThrowIfNull(place);
         return place.Address is not { } address ? place.Trouble
             : place.LacksCarrier || place.State == LinkState.Missing ? AddressPlace.TroubleOf(address.Interface, place.State) : null;
+    }
+
+    private bool HasLostCarrier(AddressPlace place, Instant now)
+    {
+        var name = place.Resource.Name;
+        if (place.State == LinkState.Up)
+            _carrierLostAt[name] = Instant.Never;
+        if (place is not { State: LinkState.NoCarrier, IsTunnel: false } || !_carrierLostAt.TryGetValue(name, out var since))
+            return false;
+        _carrierLostAt[name] = Instant.Min(since, now);
+        return now < _carrierLostAt[name] + LongestSwitchReboot;
     }
 
     private static ConditionReport Report(string group, string resource, ConditionState state, Sentence detail) => new()

@@ -215,7 +215,7 @@ internal sealed class Fencer(
         if (!_attempts.TryGetValue(other, out var attempt))
             return;
         _mayBeHitUntil.Remove(other);
-        if (attempt.IsWithdrawn)
+        if (attempt.IsWithdrawn && ReferenceEquals(error, FenceFailed.Dropped))
         {
             _attempts.Remove(other);
             step.Changed = true;

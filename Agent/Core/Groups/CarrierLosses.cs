@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
-using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Groups;
@@ -11,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// moves a group away from an owner that is merely unready.
 /// </summary>
 internal sealed class CarrierLosses(
-    StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, LocalGroups groups, GroupFailures failures)
+    StepContext step, ClusterConfig cluster, PeerTable peers, Func<bool> needsMajority, LocalGroups groups, GroupFailures failures)
 {
     /// <summary>A port that renegotiates its link is back sooner.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -73,7 +72,8 @@ internal sealed class CarrierLosses(
     /// <summary>Where peers take over by themselves after deadtime, an owner that hears none of them has to let go before that.</summary>
     private Instant UnheardTakeoverAt(Group declared, Loss loss)
     {
-        if (quorum.Exclusive && declared.Takeover != TakeoverPolicy.Timeout)
+        var services = GroupServices.StoppingWith(declared.Name, cluster.Topology);
+        if (needsMajority() && services.All(group => group.Takeover != TakeoverPolicy.Timeout))
             return Instant.Never;
         var heardAt = Instant.Past;
         foreach (var other in peers.Up)

@@ -163,7 +163,7 @@ internal sealed class LocalGroup(string name)
         Probe = Probe.Report,
         StagesOn = Probe.Staging?.Target,
         Restarting = Restarting,
-        LacksLink = Conditions.LacksLink,
+        LacksLink = Conditions.LacksLink && (IsUnready || Conditions.State != EligibilityState.Unready),
     };
 
     /// <summary>A coordinator orders the VIPs of a group that is starting without an order.</summary>

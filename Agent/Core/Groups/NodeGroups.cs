@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
-using ClusterPortal.Agent.Core.Quorum;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
@@ -14,14 +13,15 @@ internal sealed class NodeGroups
     private readonly GroupEligibility _eligibility;
     private readonly HandMigrations _handMigrations;
 
-    public NodeGroups(StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, NodeHandover? handover)
+    public NodeGroups(
+        StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Func<bool> needsMajority, NodeHandover? handover)
     {
         Table = new LocalGroups(cluster, self);
         Probes = new GroupProbes(step, cluster, peers, Table);
         Control = new GroupControl(step, cluster, peers, Table, Probes);
         _restarts = new GroupRestarts(step, cluster, peers, Table, Control, Probes);
         _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
-        Carriers = new CarrierLosses(step, cluster, peers, quorum, Table, _failures);
+        Carriers = new CarrierLosses(step, cluster, peers, needsMajority, Table, _failures);
         _handMigrations = new HandMigrations(step, peers, _failures);
         _eligibility = new GroupEligibility(step, Table, _failures);
         Revisions = new GroupRevisions(cluster, Table, Control, _failures, Probes, _eligibility);

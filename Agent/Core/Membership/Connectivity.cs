@@ -108,7 +108,8 @@ internal sealed class Connectivity(StepContext step, ClusterConfig cluster, Peer
     /// </summary>
     private Instant UpUntil(Peer peer)
     {
-        var until = peer.AliveAt(cluster.Keepalive) + (peer.Last is { } last && last.Lease > cluster.Deadtime ? last.Lease : cluster.Deadtime);
+        var deadtime = peer.Last is { } last && last.Lease > cluster.Deadtime ? last.Lease : cluster.Deadtime;
+        var until = peer.AliveAt(cluster.Keepalive) + deadtime;
         return peer.Up ? Instant.Max(until, peers.GraceUntil) : until;
     }
 

@@ -156,7 +156,11 @@ public sealed record FenceRequested(string Node) : NodeInput;
 public sealed record NodeFenced(string Node) : NodeInput;
 
 /// <summary>No device could fence the node.</summary>
-public sealed record FenceFailed(string Node, Sentence Error) : NodeInput;
+public sealed record FenceFailed(string Node, Sentence Error) : NodeInput
+{
+    /// <summary>The error of a request that <see cref="WithdrawFencing"/> has ended before any device acted.</summary>
+    public static readonly Sentence Dropped = $"its heartbeats still arrive";
+}
 
 /// <summary>A planned restart is about to begin, so the node requests a lease that outlasts it.</summary>
 public sealed record RestartPlanned : NodeInput;

@@ -19,7 +19,7 @@ public sealed class CopyStatus
         get
         {
             if (!IsCurrent)
-                return new(Score: null, []);
+                return new(Score: null, []) { Veto = _copy.IsHealthy ? _copy.NoQuorum() : null };
             var score = _copy.IsHealthy || _copy.IsPrimary ? _copy.Score : null;
             var rating = Watch.Rate(_copy.KeptScore ?? score);
             return _copy.PromotionObstacle is { } obstacle ? rating with { Veto = obstacle, IsPending = false } : rating;

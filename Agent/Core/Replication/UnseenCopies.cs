@@ -42,13 +42,18 @@ internal sealed class UnseenCopies(StepContext step, ClusterConfig cluster, Peer
 
     private NodeSet PossibleHolders()
     {
-        var absent = cluster.Nodes - views.Accepted.Members;
+        var absent = NodeSet.None;
+        foreach (var other in cluster.Nodes - views.Accepted.Members)
+            absent = CouldHold(other) ? absent.With(other) : absent;
         if (absent.IsEmpty || _longestHold == TimeSpan.Zero)
             return NodeSet.None;
         var stopsMs = cluster.Order.Clones.SelectMany(group => group.Resources).Sum(clone => (long)clone.StopTimeoutMs);
         NextDeadline = _leaselessSince + LeaseMath.OnAnotherClock(_longestHold + TimeSpan.FromMilliseconds(stopsMs));
         return NextDeadline > step.Now ? absent - fencer.Off(absent, views.Accepted.Members) : NodeSet.None;
     }
+
+    private bool CouldHold(int other) =>
+        peers[other].Last is not { } last || (!last.ShutDown && HoldLimits.UnderWatchdog(last.Watchdog) > TimeSpan.Zero);
 
     private bool HasUnpublishedCopy(int member, AttributeTable table) => cluster.Order.Clones
         .Where(group => peers[member].ReportOf(group.Name) is { State: GroupState.Started or GroupState.Stopping })

@@ -2,7 +2,6 @@ using System.Net;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Vips;
 
@@ -10,7 +9,7 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// Finds what keeps clients from the VIPs that this node holds, and moves nothing: a missing carrier that is not tracked, and a prefix
 /// that is too short. Used by one thread, except for <see cref="Warnings"/>.
 /// </summary>
-internal sealed class VipNetworks(IKernel kernel, Func<IReadOnlyList<InterfaceAddress>> held, Func<IEnumerable<IpResource>> declared)
+internal sealed class VipNetworks(IKernel kernel, Func<IReadOnlyList<InterfaceAddress>> held)
 {
     private const int MostNamed = 5;
 
@@ -49,8 +48,7 @@ internal sealed class VipNetworks(IKernel kernel, Func<IReadOnlyList<InterfaceAd
 
     private IEnumerable<string> Carriers(IReadOnlyList<InterfaceAddress> vips)
     {
-        var untracked = declared().Where(vip => vip.TrackCarrier == false).Select(vip => IPAddress.Parse(vip.Address)).ToHashSet();
-        var places = vips.Where(vip => untracked.Contains(vip.Address)).ToLookup(vip => vip.Interface, StringComparer.Ordinal);
+        var places = vips.ToLookup(vip => vip.Interface, StringComparer.Ordinal);
         return
             from link in places.Count == 0 ? [] : kernel.Links.List()
             where places.Contains(link.Name) && !(link.Up && link.Carrier)

@@ -26,7 +26,7 @@ internal sealed class VipsPart : IReportSource, IDisposable
         {
             Split = Pair.SharedVips,
             CanBeProbed = Delivery.CanBeProbed,
-            Networks = new(kernel, () => Keeper.Held, () => state.Topology() is { } now ? VipFilterControl.VipsOf(now, state.Node) : []),
+            Networks = new(kernel, () => Keeper.Held),
             Foreign = new(kernel, Keeper,
                 () => state.Topology() is { } now && !Inheritance.IsPending ? VipFilterControl.VipsOf(now, state.Node) : [],
                 state.Log<ForeignAddresses>()),

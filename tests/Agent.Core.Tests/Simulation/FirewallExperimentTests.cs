@@ -16,7 +16,7 @@ public sealed class FirewallExperimentTests
         Expect(cluster, ["host2", "host3"], coordinator: "host2", vip: "host2", alone: "host1");
         cluster.Cut("host2", "host3");
         ExpectNobody(cluster);
-        Heal(cluster);
+        Heal(cluster, owner: "host2");
     }
 
     /// <summary>Two best nodes lose each other; the third hears both and must not accept one and then the other for ever.</summary>
@@ -87,11 +87,11 @@ public sealed class FirewallExperimentTests
         }
     }
 
-    private static void Heal(Cluster cluster)
+    private static void Heal(Cluster cluster, string owner = "host1")
     {
         cluster.Network.HealAll();
         cluster.Run(Lab.Settled);
-        Assert.Equal("host1", cluster.Owner());
+        Assert.Equal(owner, cluster.Owner());
         ExpectOnePartition(cluster);
     }
 

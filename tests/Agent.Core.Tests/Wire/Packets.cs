@@ -130,6 +130,7 @@ internal static class Packets
                 Eligibility = eligibility,
                 Migration = migration,
                 Restarting = fails % 3 == 1,
+                LacksLink = fails % 5 == 2,
                 Proven = fails % 5 == 2 ? (uint)fails : 0,
                 ResumesUnedited = fails % 11 == 3,
                 StagesOn = fails % 7 == 1 ? parts.sender : null,

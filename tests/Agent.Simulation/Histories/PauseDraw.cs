@@ -9,9 +9,9 @@ internal sealed class PauseDraw(Tale tale, Prng random)
     private static readonly Layout[] Layouts =
     [
         new(HasBareVip: true, ["group web of 192.0.2.1", "group mail of 192.0.2.2, route 10.1.0.0/16", "mail runs apart from web"]),
-        new(HasBareVip: true, ["group front of 192.0.2.1", "group web of service httpd", "web runs with front"]),
+        new(HasBareVip: false, ["group front of 192.0.2.1", "group web of service httpd", "web runs with front"]),
         new(HasBareVip: false, ["group web of 192.0.2.1, route 10.1.0.0/16, service httpd"]),
-        new(HasBareVip: false, ["group web of mount www, service httpd, 192.0.2.1", "group guest of vm guest"]),
+        new(HasBareVip: false, ["group web of mount www, service httpd, 192.0.2.1, route 10.1.0.0/16", "group guest of vm guest"]),
         new(HasBareVip: false,
         [
             "group db of service mysql, 192.0.2.2", "group web of service httpd, 192.0.2.1", "group logs of clone syslog",
@@ -86,6 +86,6 @@ internal sealed class PauseDraw(Tale tale, Prng random)
 
     private void Say(string action) => tale.Say($"there: {action}");
 
-    /// <param name="HasBareVip">A group has no service, so the others take it over soon after their return.</param>
+    /// <param name="HasBareVip">No service stops with one of the groups, so the others take it over soon after their return.</param>
     private sealed record Layout(bool HasBareVip, string[] Groups);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -49,12 +50,16 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         var life = Doubts?.Peer(node)?.Life ?? 0;
         foreach (var devices in levels)
         {
-            if (_underWay[node].IsDropped(off, within: TimeSpan.Zero))
-                break;
             // A reset only works while every other power supply is off.
             var level = devices.Select(d => new FenceAgent(d, _end.Token)).OrderBy(a => a.Abilities.SingleAction == "reboot").ToList();
             if ((Unusable(level, node) ?? TurnOff(level, node, off)) is { } refusal)
             {
+                if (_underWay[node].IsDropped(off, within: TimeSpan.Zero))
+                {
+                    Answer(node, done, FenceFailed.Dropped);
+                    return;
+                }
+
                 refusals.Add(refusal);
                 LogFailed(node, refusal);
                 continue;
@@ -113,7 +118,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         var request = _underWay[node];
         var delay = TimeSpan.FromMilliseconds(FencePlan.DelayMs(level.Select(a => a.Device), node, chance));
         if (request.IsDropped(off, within: delay))
-            return $"its heartbeats still arrive";
+            return FenceFailed.Dropped;
         foreach (var agent in level)
         {
             var action = agent.Abilities.SingleAction;
@@ -145,7 +150,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
             if (_end.Token.WaitHandle.WaitOne(attempt > 0 ? Pause : TimeSpan.Zero))
                 break;
             if (isDropped?.Invoke() == true)
-                return $"its heartbeats still arrive";
+                return FenceFailed.Dropped;
             refusal = action();
         }
 

@@ -1,12 +1,12 @@
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
-using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Core.Groups;
+namespace ClusterPortal.Agent.Core.Holding;
 
 /// <summary>
 /// When the lease ends, a service that no other node may start without proof keeps running for a bounded time, without its VIPs. To the

@@ -3,7 +3,7 @@ using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Core.Replication;
+namespace ClusterPortal.Agent.Core.Holding;
 
 /// <summary>What the attributes say about holding the copies of a database.</summary>
 /// <param name="assumedSynchronous">See <see cref="NodeStart.SynchronousClones"/>.</param>
