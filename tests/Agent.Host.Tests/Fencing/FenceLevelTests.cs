@@ -55,6 +55,27 @@ public sealed class FenceLevelTests : IDisposable
         Assert.True(waited.ElapsedMilliseconds >= 490);
     }
 
+    [FoundFact(StandInDevice.Library)]
+    public async Task A_request_that_is_withdrawn_in_its_delay_switches_nothing_on_any_level()
+    {
+        var refusal = await Fencer.FenceAsync(
+            [_ipmi.With() with { DelayMs = 600_000 }, _left.With()], meanwhile: runner => runner.Withdraw("b"));
+        Assert.Equal("its heartbeats still arrive", refusal);
+        Assert.Empty(StandInDevice.AllSwitched(_folder));
+    }
+
+    [FoundFact(StandInDevice.Library)]
+    public async Task A_request_that_has_cut_one_supply_is_completed_although_it_is_withdrawn()
+    {
+        var refusal = await Fencer.FenceAsync([_left.With(), _right.With()], [["pdu-a", "pdu-b"]], meanwhile: runner =>
+        {
+            Wait.Until(() => StandInDevice.AllSwitched(_folder).Contains("pdu-a off"), () => "the first supply stays on");
+            runner.Withdraw("b");
+        });
+        Assert.Null(refusal);
+        Assert.Equal(["pdu-a off", "pdu-b off", "pdu-a on", "pdu-b on"], StandInDevice.AllSwitched(_folder));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private Task<string?> FenceAsync(params string[][] levels) => Fencer.FenceAsync([_ipmi.With(), _left.With(), _right.With()], levels);

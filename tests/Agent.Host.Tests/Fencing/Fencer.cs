@@ -10,14 +10,18 @@ internal static class Fencer
 {
     /// <summary>Null, or why it failed. Returns when the devices have done all that they will.</summary>
     /// <param name="levels">Device names; none: each device is a level.</param>
-    public static async Task<string?> FenceAsync(FenceDevice[] devices, string[][]? levels = null, FenceDoubts? doubts = null)
+    /// <param name="meanwhile">Runs after the request has been made.</param>
+    public static async Task<string?> FenceAsync(
+        FenceDevice[] devices, string[][]? levels = null, FenceDoubts? doubts = null, Action<FenceRunner>? meanwhile = null)
     {
         using var runner = new FenceRunner(NullLogger<FenceRunner>.Instance) { Self = "a", Doubts = doubts };
-        var refusal = await AskAsync(runner, Samples.Pair() with
+        var answer = AskAsync(runner, Samples.Pair() with
         {
             FenceDevices = devices,
             FenceLevels = levels?.Select((level, i) => new FenceLevel { Name = $"level{i}", Nodes = ["b"], Devices = level }).ToList(),
         });
+        meanwhile?.Invoke(runner);
+        var refusal = await answer;
         // A node's requests run in order, so this one is answered after the first has switched on.
         Assert.NotNull(await AskAsync(runner, Samples.Pair()));
         return refusal;
