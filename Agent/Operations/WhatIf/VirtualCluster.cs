@@ -217,7 +217,8 @@ internal sealed class VirtualCluster
             var succeeds = delayMs is not null && !request.IsWithdrawn && !_isSwitchDown;
             if (by.IsOn && succeeds)
                 this[node]?.PowerOff();
-            by.Take(succeeds ? new NodeFenced(node) : new FenceFailed(node, $"no fence device can fence {node}"));
+            var error = request.IsWithdrawn ? FenceFailed.Dropped : (Sentence)$"no fence device can fence {node}";
+            by.Take(succeeds ? new NodeFenced(node) : new FenceFailed(node, error));
         });
     }
 

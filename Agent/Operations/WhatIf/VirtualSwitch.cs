@@ -1,5 +1,4 @@
 using System.Net;
-using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
@@ -23,6 +22,7 @@ internal sealed class VirtualSwitch(VirtualCluster cluster, ClusterTopology topo
     public void Reboot(TimeSpan length)
     {
         var needs = new HostNeeds(vips => [.. vips.Select(PlaceOf)], () => null);
+        LookAtHosts(); // only a link that was seen up can be lost
         SetCarriers(isDown: true);
         LookAtHosts();
         foreach (var group in topology.Groups)
@@ -52,7 +52,7 @@ internal sealed class VirtualSwitch(VirtualCluster cluster, ClusterTopology topo
         if (group.Resources.OfType<IpResource>().FirstOrDefault(vip => PlaceOf(vip).LacksCarrier) is not { } tracking)
             return;
         var failure = new GroupFailure(group.Name, tracking.Name, AddressRunner.NoCarrier(Link));
-        var stopsServices = GroupServices.AnyStopsWith(group.Name, topology);
+        var stopsServices = GroupServices.StoppingWith(group.Name, topology).Any();
         foreach (var owner in cluster.Nodes.Where(node => node.Answers(group.Name)))
         {
             owner.Take(stopsServices ? new CarrierLost(Link, failure) : failure);
