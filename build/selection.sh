@@ -73,6 +73,7 @@ prepare_selection() {
   provide_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT
   provide_old_agent 0e4fe492 CLUSTERPORTAL_FOURTH_AGENT
   provide_old_agent 690bac45 CLUSTERPORTAL_FIFTH_AGENT
+  provide_old_agent b18a09d6 CLUSTERPORTAL_SIXTH_AGENT
 }
 
 provide_old_agent() { # commit, variable for its path

@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace ClusterPortal.Machines.Tests.Services;
 
-/// <summary>Judges PostgreSQL on DRBD: a client writes throughout, and the nodes say when they have the disk mounted.</summary>
+/// <summary>Judges PostgreSQL: a client writes throughout, and nodes with DRBD say when they have the disk mounted.</summary>
 internal class DatabaseCluster(ServiceCluster cluster) : IDisposable
 {
     public const string Vip = "192.0.2.100";
@@ -23,7 +23,13 @@ internal class DatabaseCluster(ServiceCluster cluster) : IDisposable
     /// <summary>Hears from each node that has the disk mounted.</summary>
     public Client Mounts { get; private set; } = null!;
 
+    /// <summary>How long the writer waits for a commit before it gives its connection up.</summary>
+    public int CommitSeconds { get; init; } = 5;
+
     public int Acknowledged => _acknowledged.Count;
+
+    /// <summary>How often the writer has lost its connection, or could not make one.</summary>
+    public int Failures { get; private set; }
 
     public int GivenUp => _givenUp.Count;
 
@@ -87,6 +93,7 @@ internal class DatabaseCluster(ServiceCluster cluster) : IDisposable
             if (_connection is null)
                 (_connection = new NpgsqlConnection(Connection)).Open();
             using var insert = new NpgsqlCommand("insert into rows values ($1) returning pg_read_file('/etc/hostname')", _connection);
+            insert.CommandTimeout = CommitSeconds;
             insert.Parameters.AddWithValue(++_row);
             var node = ((string)insert.ExecuteScalar()!).Trim();
             _acknowledged.Enqueue((_row, DateTimeOffset.UtcNow));
@@ -96,6 +103,7 @@ internal class DatabaseCluster(ServiceCluster cluster) : IDisposable
         {
             _connection?.Dispose();
             _connection = null;
+            Failures++;
             return null;
         }
     }

@@ -68,6 +68,26 @@ internal sealed class GuideCluster(string page, ITestOutputHelper output) : Serv
 
     public void Unblock(string node) => InSwitches($"nft 'add table bridge {node}; delete table bridge {node}'");
 
+    /// <summary>The switches take these cables down for a while.</summary>
+    /// <param name="cables">For example db1-0, which leads to eth0 of db1.</param>
+    public void LoseCarriers(double seconds, params IReadOnlyList<string> cables)
+    {
+        InSwitches(FormattableString.Invariant($"{Set("down")} && sleep {seconds} && {Set("up")}"));
+
+        string Set(string state) => $"printf 'link set %s {state}\\n' {string.Join(' ', cables)} | ip -batch -";
+    }
+
+    /// <summary>These cables carry no frame for a while, and keep their carriers.</summary>
+    public void Silence(double seconds, params IReadOnlyList<string> cables)
+    {
+        InSwitches(FormattableString.Invariant($"{Set("disabled")} && sleep {seconds} && {Set("forwarding")}"));
+
+        string Set(string state) => $"printf 'link set dev %s state {state}\\n' {string.Join(' ', cables)} | bridge -batch -";
+    }
+
+    /// <summary>The cables that lead to these network cards of every node.</summary>
+    public IReadOnlyList<string> Cables(params int[] cards) => [.. from host in Hosts from card in cards select $"{host}-{card}"];
+
     /// <summary>Returns when all nodes have booted again, with their cables plugged in.</summary>
     public void CutAllPower(Action? meanwhile = null)
     {

@@ -67,16 +67,11 @@ public sealed class TestNetwork : IDisposable
 
     public void Plug(int host, int network) => Tool.Ip(Switch, $"link set n{host}e{network} up");
 
-    /// <summary>Both of the host's cables stop carrying frames at the same moment, and keep their carriers.</summary>
-    public void Isolate(int host)
-    {
-        var (cables, table) = ($"{{ n{host}e0, n{host}e1 }}", $"bridge cut{host}");
-        Nft(Switch, $"add table {table}; "
-            + $"add chain {table} in {{ type filter hook prerouting priority -300; }}; add rule {table} in iifname {cables} drop; "
-            + $"add chain {table} out {{ type filter hook postrouting priority 300; }}; add rule {table} out oifname {cables} drop");
-    }
+    /// <summary>Both cables of each host stop carrying frames at the same moment, and keep their carriers.</summary>
+    public void Isolate(params IEnumerable<int> hosts) => Nft(Switch, string.Join("; ", hosts.Select(RulesToIsolate)));
 
-    public void Rejoin(int host) => Nft(Switch, $"delete table bridge cut{host}");
+    public void Rejoin(params IEnumerable<int> hosts) =>
+        Nft(Switch, string.Join("; ", hosts.Select(host => $"delete table bridge cut{host}")));
 
     /// <summary>The host receives nothing from another one on the heartbeat network; the other direction still works.</summary>
     public void Deafen(int host, int other) => Nft(Host(host), "add table inet deaf; "
@@ -107,6 +102,14 @@ public sealed class TestNetwork : IDisposable
     }
 
     private static void Nft(string space, string commands) => Tool.Run("ip", "netns", "exec", space, "nft", commands);
+
+    private static string RulesToIsolate(int host)
+    {
+        var (cables, table) = ($"{{ n{host}e0, n{host}e1 }}", $"bridge cut{host}");
+        return $"add table {table}; "
+            + $"add chain {table} in {{ type filter hook prerouting priority -300; }}; add rule {table} in iifname {cables} drop; "
+            + $"add chain {table} out {{ type filter hook postrouting priority 300; }}; add rule {table} out oifname {cables} drop";
+    }
 
     private IEnumerable<string> Cables(int host) => Enumerable.Range(0, 2).SelectMany(network => (string[])
     [
