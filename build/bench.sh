@@ -9,6 +9,7 @@ usage: ./portal bench VERB
 
   all [NAME...]    run every published comparison, or the named ones, and write the tables of docs/figures.md
   defaults         measure a power loss in the README's pair beside keepalived, each with its default timing
+  pauses           measure what network pauses of 0.3 to 30 s cost clients, beside keepalived and Pacemaker
   loss             count needless failovers while 10 to 30 % of the heartbeats are lost, beside keepalived
   failover [RUNS] [--intervals 1,0.1,0.01] [--fault power]
                    measure failover beside keepalived, in the same namespaces (default: 10 runs at each keepalive)
@@ -45,7 +46,7 @@ bench() {
   case ${1:-help} in
     help | -h | --help) bench_usage ;;
     all | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      reliability | active-active | packets | throughput | import | dashboard | portal | memory | up | scale | ocf)
+      reliability | active-active | packets | throughput | import | dashboard | portal | memory | up | scale | ocf | pauses)
       if [[ $1 =~ ^(routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
     *) bench_usage >&2; fail "There is no verb \"bench $1\"." ;;
@@ -79,7 +80,7 @@ bench_lab_test() { # seconds, class, runs
 # Every published comparison, or the named ones. Each replaces its tables in docs/figures.md as soon as it ends.
 bench_all() { # [NAME...]
   local name failed=()
-  [ $# -gt 0 ] || set -- defaults failover reliability packets throughput checks agent scale ocf
+  [ $# -gt 0 ] || set -- defaults failover reliability packets throughput checks agent scale ocf pauses
   prepare_bench
   build_programs
   export PORTAL_FIGURES=$root/TestResults/figures
@@ -197,6 +198,13 @@ bench_ocf() {
   prepare_bench
   install_packages "pacemaker|stands beside the product|have pacemakerd" "corosync|its membership|have corosync"
   dotnet "$benchmarks" ocf
+}
+
+bench_pauses() {
+  prepare_bench
+  install_packages "pacemaker|stands beside the product|have pacemakerd" "corosync|its membership|have corosync" \
+    "resource-agents|its VIP|test -e /usr/lib/ocf/resource.d/heartbeat/IPaddr2"
+  dotnet "$benchmarks" pauses
 }
 
 bench_observer() {

@@ -8,6 +8,7 @@ using ClusterPortal.Benchmarks.Fleet;
 using ClusterPortal.Benchmarks.Formats;
 using ClusterPortal.Benchmarks.Ipvs;
 using ClusterPortal.Benchmarks.Moves;
+using ClusterPortal.Benchmarks.Pauses;
 using ClusterPortal.Benchmarks.Probes;
 using ClusterPortal.Benchmarks.Reliability;
 using ClusterPortal.Benchmarks.Routed;
@@ -74,6 +75,9 @@ switch (args)
         return 0;
     case ["ocf"]:
         OcfMoveBenchmark.Run();
+        return 0;
+    case ["pauses"]:
+        PausesBenchmark.Run();
         return 0;
     case ["loss"]:
         LossBenchmark.Run();

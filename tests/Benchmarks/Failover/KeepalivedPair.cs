@@ -10,13 +10,13 @@ internal sealed class KeepalivedPair : IDisposable
     /// <summary>What an advertisement carries; keepalived's manual puts further addresses in virtual_ipaddress_excluded.</summary>
     private const int Advertised = 20;
 
-    private readonly VipCluster _cluster;
+    private readonly AgentCluster _cluster;
     private readonly Dictionary<int, Process> _daemons = [];
 
     /// <param name="downAdverts">
     /// The deadtime in adverts. keepalived then also gets the agent's real-time priority, and a skew time of only a tenth of an advert.
     /// </param>
-    public KeepalivedPair(VipCluster cluster, IReadOnlyList<IPAddress> addresses, string advert = "1", int? downAdverts = null)
+    public KeepalivedPair(AgentCluster cluster, IReadOnlyList<IPAddress> addresses, string advert = "1", int? downAdverts = null)
     {
         var (primary, backup, tuning) = downAdverts is null ? (150, 100, "")
             : (250, 230, $"vrrp_down_timer_adverts {downAdverts}\nvrrp_rt_priority 10\nvrrp_no_swap");
