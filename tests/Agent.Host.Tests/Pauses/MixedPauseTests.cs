@@ -14,31 +14,44 @@ public sealed class MixedPauseTests : IDisposable
     private readonly PauseLab _lab = new(hosts: 3);
 
     [RootFact]
-    public void A_new_owner_among_old_nodes_never_runs_beside_a_successor() => PauseAndIsolate(oldHosts: [1, 3]);
+    public void A_new_owner_among_old_nodes_is_safe_in_pauses() => SufferPauses(oldHosts: [1, 3]);
 
     [RootFact]
-    public void An_old_owner_among_new_nodes_never_runs_beside_a_successor() => PauseAndIsolate(oldHosts: [Owner]);
+    public void An_old_owner_among_new_nodes_is_safe_in_pauses() => SufferPauses(oldHosts: [Owner]);
+
+    [RootFact]
+    public void Old_nodes_replace_a_holding_owner_only_after_its_fencing()
+    {
+        Start(oldHosts: [1, 3]);
+
+        IsolateOwnerUntilFencingFails();
+        Assert.Equal($"start {Owner}", _lab.Service.Journal[^1]);
+        AllowFencing();
+    }
+
+    [RootFact]
+    public void New_nodes_replace_an_old_owner_only_after_its_fencing()
+    {
+        Start(oldHosts: [Owner]);
+
+        IsolateOwnerUntilFencingFails();
+        AllowFencing();
+    }
 
     public void Dispose() => _lab.Dispose();
 
-    private void PauseAndIsolate(int[] oldHosts)
+    private void SufferPauses(int[] oldHosts)
     {
         Start(oldHosts);
 
-        Suffer(network => network.Silence(seconds: 5));
-        Suffer(network => network.RebootSwitch(darkSeconds: 4, silentSeconds: 4));
-        Suffer(network => network.SilenceWithLatecomer(seconds: 3, latecomer: Owner, lateSeconds: 2));
         Suffer(network =>
         {
             IsolateOwnerUntilFencingFails();
             network.Rejoin(Owner);
         });
-
-        _lab.MoveTo(Owner);
-        IsolateOwnerUntilFencingFails();
-        _lab.Power.Allow(Owner);
-        _lab.Until(() => _lab.Client.Host != Owner, "nobody takes over from the fenced owner");
-        AssertNeverRanTwice();
+        Suffer(network => network.Silence(seconds: 5));
+        Suffer(network => network.RebootSwitch(darkSeconds: 4, silentSeconds: 4));
+        Suffer(network => network.SilenceWithLatecomer(seconds: 3, latecomer: Owner, lateSeconds: 2));
     }
 
     private void Start(int[] oldHosts)
@@ -50,8 +63,9 @@ public sealed class MixedPauseTests : IDisposable
         _lab.Wrapper = host => oldHosts.Contains(host) ? [.. usual(host), .. runOldInstead] : usual(host);
         _lab.StartService();
         Assert.Equal(oldHosts, _lab.Network.Hosts.Where(host => _lab.Report(host).AgentVersion == "0.6.0"));
+        _lab.MoveTo(Owner);
         // From here on, the lab's disposal fails if two hosts ever answer for the VIP.
-        _lab.WaitForOwner(_lab.Client.Host);
+        _lab.WaitForOwner(Owner);
     }
 
     private void Suffer(Action<TestNetwork> pause)
@@ -68,6 +82,13 @@ public sealed class MixedPauseTests : IDisposable
         _lab.Network.Isolate(Owner);
         _lab.Until(() => _lab.Power.Requests.Count > requests + _lab.Power.Device.Attempts, "the fencing is not tried again");
         Assert.Equal(starts, _lab.Service.Starts);
+    }
+
+    private void AllowFencing()
+    {
+        _lab.Power.Allow(Owner);
+        _lab.Until(() => _lab.Client.Host != Owner, "nobody takes over from the fenced owner");
+        AssertNeverRanTwice();
     }
 
     private void AssertNeverRanTwice()

@@ -69,7 +69,8 @@ internal sealed class Site(Contender contender) : IDisposable
         Lab.IsCalm = () => HasOneHolder() && nodes.AreOnline() && nodes.AreIdle();
     }
 
-    private bool HasOneHolder() => Lab.Network.Hosts.Count(host => Lab.Run(host, $"ip address show to {AgentCluster.Vip}").Length > 0) == 1;
+    private bool HasOneHolder() =>
+        Lab.Network.Hosts.Count(host => Lab.Run(host, $"ip address show to {AgentCluster.Vip}").Length > 0) == 1;
 }
 
 /// <summary>In the order of the table's columns.</summary>

@@ -81,7 +81,8 @@ public sealed class NetworkPauseTests(ITestOutputHelper output)
             """);
     }
 
-    private static void AssertWritesResume(GuideCluster cluster, DatabaseCluster database, string name, Action pause, Func<bool> replicates)
+    private static void AssertWritesResume(
+        GuideCluster cluster, DatabaseCluster database, string name, Action pause, Func<bool> replicates)
     {
         cluster.Until(() => database.Writer.Steady is not null && replicates(), "the database does not replicate");
         var failures = database.Failures;
