@@ -32,6 +32,7 @@ public sealed partial class ClusterNode
     private readonly Connectivity _connectivity;
     private readonly ViewAgreement _views;
     private readonly NodeGroups _groups;
+    private readonly GroupHolds _holds;
     private readonly Fencer _fencer;
     private readonly AbsentNodes _absent;
     private readonly RemovedNodes _removed;
@@ -40,6 +41,7 @@ public sealed partial class ClusterNode
     private readonly OwnDismissal _dismissal;
     private readonly FormerNodes _formerNodes;
     private readonly Listening _listening;
+    private readonly Latecomers _latecomers;
     private readonly Replicas _replicas;
     private readonly Attributes _attributes;
     private readonly PeerRecords _peerRecords;
@@ -94,7 +96,8 @@ public sealed partial class ClusterNode
         };
         _connectivity = new Connectivity(_step, _cluster, _peers, _quorum);
         _views = new ViewAgreement(_step, _cluster, _self, _peers, _quorum, stored?.TermCeiling ?? 0);
-        _groups = new NodeGroups(_step, _cluster, _self, _peers, start.Handover);
+        _latecomers = new Latecomers(_step, _cluster, _peers, _quorum, _views);
+        _groups = new NodeGroups(_step, _cluster, _self, _peers, _quorum, start.Handover);
         _fencer = new Fencer(_step, _cluster, _self, _peers, _quorum, _groups.Table);
         _absent = new AbsentNodes(_step, _cluster, _peers, _quorum, _grants, _fencer, stored?.AbsentNodes ?? []);
         _removed = new RemovedNodes(_cluster, _peers, _quorum, stored, start.Topology);
@@ -104,9 +107,11 @@ public sealed partial class ClusterNode
         _peerRecords = new PeerRecords(_step, _cluster, stored?.PeerRecords ?? []);
         _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, _peerRecords, stored?.Replicas ?? []);
         _coordinator = new Coordinator(
-            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening,
-            () => _replicas.Entries, () => _attributes!.ToStore?.Table ?? AttributeTable.Empty);
+            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening, _latecomers,
+            () => _replicas.Entries, LatestAttributes);
         _attributes = ComposeAttributes(stored?.Attributes ?? AttributeRecord.None);
+        _holds = new GroupHolds(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control,
+            new HeldDatabases(_cluster, LatestAttributes, start.SynchronousClones));
         _records = new Records(_step, _cluster, _quorum, _views, _replicas, _attributes, stored?.RecordsUnknown ?? true);
         _departure = new Departure(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control, _coordinator);
         _withdrawal = new Withdrawal(_step, _cluster, _peers, _quorum, _views, _groups.Table, _departure);
@@ -214,8 +219,11 @@ public sealed partial class ClusterNode
     /// <summary>When a peer's silence next counts as a missed heartbeat, a failed path or its death.</summary>
     private Instant NextSilenceTimer() => Instant.Min(_connectivity.NextDeath(), _watch.NextDeadline());
 
+    private AttributeTable LatestAttributes() => _attributes.ToStore?.Table ?? AttributeTable.Empty;
+
     private Attributes ComposeAttributes(AttributeRecord onDisk) => new(
-        _step, _cluster, _self, _peers, _views, _grants, new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
+        _step, _cluster, _self, _peers, _views, _grants, _latecomers, new UnseenCopies(_step, _cluster, _peers, _views, _fencer),
+        new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
         new AttributeWriter(_step, _cluster, _self, _boot, _peers, _views, new CloneSequencer(_step, _coordinator.Forecasts.Of)));
 
     private void RestoreGroups(NodeStart start)
@@ -329,7 +337,7 @@ public sealed partial class ClusterNode
         var (came, went) = _connectivity.Refresh(mayDeclareDead);
         _watch.Update(came, went);
         _connectivity.ComputePartition(_stakeOf);
-        _views.Advance(_connectivity.Partition, _coordinator.Stall.TakeTurn());
+        _views.Advance(_connectivity.Partition, _coordinator.Stall.TakeTurn(), _holds.WantsNewView);
         LogPartition();
         _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest, _records.ForChangeOfVoters());
         _grants.ApplyView(_views.Accepted, _acceptedBy);
@@ -340,11 +348,14 @@ public sealed partial class ClusterNode
         var watchdogsChanged = _watchdogs.Update();
         Persist(wanted: _absent.Update(_views.Accepted.Members) || watchdogsChanged);
         RenewLease();
+        _latecomers.Update(_hadLease);
+        _holds.Advance(_hadLease && !_evicted);
         if (_replicas.Advance())
             Persist(wanted: true);
         _groups.Advance();
         PersistGroupRecords();
-        _groups.Clones.Advance(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
+        _groups.Clones.Advance(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past, _latecomers.IsRecovering,
+            silentMembers: _hadLease ? _views.Accepted.Members - _peers.Up : NodeSet.None);
         _groups.Retries.Advance(StartsUntil);
         _coordinator.Advance();
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
@@ -414,6 +425,7 @@ public sealed partial class ClusterNode
         next = Instant.Min(next, Instant.Min(_grants.NextExpiry(), ReleaseDeadline));
         next = Instant.Min(next, Instant.Min(_quorum.NextDeadline, _departure.NextDeadline));
         next = Instant.Min(next, Instant.Min(_withdrawal.NextDeadline, _attributes.NextDeadline));
+        next = Instant.Min(next, Instant.Min(_latecomers.NextDeadline, _holds.NextDeadline));
         if (_connectivity.Agreed != _loggedPartition)
             next = Instant.Min(next, _logPartitionAt);
         return next;

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -29,17 +30,21 @@ public sealed partial class GroupRunner(
 {
     private readonly Dictionary<string, GroupRun> _runs = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, string Interface)> _withoutCarrier = [];
+    private readonly HashSet<string> _reportedCarriers = new(StringComparer.Ordinal);
     private AddressRunner? _vips;
 
     private AddressRunner Vips => _vips ??= new AddressRunner(vipFilter, keeper, ports.OnLoop, Failed);
 
-    /// <summary>Groups that hold an address on this interface fail at once: nobody waits for deadtime.</summary>
-    public void CarrierLost(string name)
+    /// <summary>Groups that hold an address on this interface fail at once, unless services would stop with them.</summary>
+    public void CarrierLost(string name, ClusterTopology topology)
     {
         foreach (var run in _runs.Values)
         {
-            if (run.Addresses.FirstOrDefault(a => a.Value.Interface == name && a.Key is not IpResource { TrackCarrier: false }
-                && run.InService(a.Key)).Key is { } resource)
+            if (run.TrackedVipOn(name) is not { } resource)
+                continue;
+            if (GroupServices.AnyStopsWith(run.Group, topology))
+                ReportCarrier(run, resource, name);
+            else
                 Failed(run, resource, AddressRunner.NoCarrier(name));
         }
     }
@@ -53,6 +58,8 @@ public sealed partial class GroupRunner(
         foreach (var (group, _) in _withoutCarrier.Where(f => f.Interface == name))
             ports.Answer(new CleanupRequested(group, KeepsYield: true));
         _withoutCarrier.RemoveWhere(f => f.Interface == name);
+        if (_reportedCarriers.Remove(name))
+            ports.Answer(new CarrierReturned(name));
     }
 
     public void Change(ChangeGroup order)
@@ -62,6 +69,9 @@ public sealed partial class GroupRunner(
             lease.End = Instant.Max(lease.End, leaseEnd);
         switch (order.Change, _runs.GetValueOrDefault(order.Group))
         {
+            case (GroupChange.Resume, { Phase: RunPhase.Held } run):
+                ResumeHeld(run, order);
+                break;
             case (GroupChange.Start, null) or (GroupChange.Resume, { Change: GroupChange.Resume }):
                 Start(order);
                 break;
@@ -132,6 +142,12 @@ public sealed partial class GroupRunner(
         ArgumentNullException.ThrowIfNull(renewal);
         if (!vipFilter.Renew(renewal.End))
             ports.Answer(new FilterExpired());
+    }
+
+    private void ReportCarrier(GroupRun run, Resource vip, string name)
+    {
+        _reportedCarriers.Add(name);
+        ports.Answer(new CarrierLost(name, new GroupFailure(run.Group, vip.Name, AddressRunner.NoCarrier(name))));
     }
 
     private void Adopt(IReadOnlyList<(Group Group, uint Attempt)> groups)
@@ -246,6 +262,9 @@ public sealed partial class GroupRunner(
                 case RunPhase.Starting:
                     AllStarted(run);
                     return;
+                case RunPhase.Holding:
+                    HoldNext(run);
+                    break;
                 case RunPhase.Stopping when run.Change is GroupChange.Resume:
                     // Services that were left running may stand beyond the point at which this start ended.
                     (run.Started, run.Change) = (run.Resources.Count, null);
@@ -299,7 +318,8 @@ public sealed partial class GroupRunner(
                 ports.Directing(run.Group, true);
                 StartEnded(run, resource, null);
                 break;
-            case { OnEveryMember: false } when run.Change is GroupChange.Resume:
+            case { OnEveryMember: false }
+                when run.Change is GroupChange.Resume && !(run.ResumesFromHold && GroupServices.IsNetwork(resource)):
                 StartEnded(run, resource, null);
                 break;
             // An OCF agent's status call is slow, so the next resource need not wait for it. But nothing may start on an unconfirmed disk.

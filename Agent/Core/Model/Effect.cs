@@ -39,11 +39,35 @@ public sealed record StopGroup(string Group, uint Attempt, string Reason) : Effe
 }
 
 /// <summary>
+/// Remove the group's VIPs and routes without resets, end its monitors, and leave its services running. If it had any to remove, answer
+/// with <see cref="GroupResult"/>: Starting, or Blocked. <see cref="GroupChange.Resume"/> then brings them back.
+/// </summary>
+public sealed record HoldGroup(string Group, uint Attempt) : Effect
+{
+    public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
+}
+
+/// <summary>Ends the hold of a group without VIPs and routes.</summary>
+public sealed record ResumeMonitors(string Group) : Effect
+{
+    public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
+}
+
+/// <summary>
 /// Fence the node, trying its devices in the order of the topology until one succeeds. Answer with <see cref="NodeFenced"/> or
 /// <see cref="FenceFailed"/>. A repeated request joins the one under way.
 /// </summary>
 /// <param name="Reason">As in <see cref="EventKind.NodeFencing"/>.</param>
 public sealed record FenceNode(string Node, string Reason) : Effect
+{
+    public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
+}
+
+/// <summary>
+/// The node of a <see cref="FenceNode"/> is a member again. Unless a device has already acted, drop the delay and all further attempts, and
+/// answer that request with <see cref="FenceFailed"/>.
+/// </summary>
+public sealed record WithdrawFencing(string Node) : Effect
 {
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }

@@ -9,7 +9,13 @@ public interface IEffectHandler
 
     void Handle(StopGroup effect);
 
+    void Handle(HoldGroup effect);
+
+    void Handle(ResumeMonitors effect);
+
     void Handle(FenceNode effect);
+
+    void Handle(WithdrawFencing effect);
 
     void Handle(RenewLease effect);
 

@@ -69,10 +69,11 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
 
     public void Stop(string group, Resource resource, Action<Sentence?> done)
     {
-        _routes.Remove(resource.Identity);
-        _doomed.Remove(resource.Identity);
+        EndMonitor(resource);
         _blocked.Remove(resource.Identity);
         Hypervisor.Interrupt(group);
+        if (resource is not RouteResource)
+            _cluster.Pause?.NoteHarm($"{_machine.Name} stops {resource.Name}");
         After(_cluster.Speed.StopMax, began =>
         {
             _empty.Remove(resource);
@@ -91,6 +92,12 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
                 _machine.Kernel.Services.Remove(late.Identity);
             done([.. order.Resources.Where(resource => _machine.Kernel.Services.Contains(resource.Identity))]);
         }));
+
+    public void EndMonitor(Resource resource)
+    {
+        _routes.Remove(resource.Identity);
+        _doomed.Remove(resource.Identity);
+    }
 
     public void AwaitEnd(string group, Resource resource, Action ended) => _blocked[resource.Identity] = ended;
 
@@ -172,6 +179,8 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         _machine.Kernel.Services.Add(service.Identity);
         _machine.Kernel.Abandoned.Remove(service.Identity);
         Hypervisor.Runs(service);
+        if (service is not RouteResource)
+            _cluster.Pause?.NoteHarm($"{_machine.Name} starts {service.Name}");
     }
 
     /// <summary>A takeover by timeout accepts a second copy, if one of the two started without the other's node in its view.</summary>
