@@ -12,8 +12,8 @@ public sealed record PauseCost(TimeSpan Gap, int Restarts, int Moves, int Resets
 }
 
 /// <summary>
-/// Hosts and a client on one switch, with default timing. The client keeps its ARP cache as a router does, so only an announcement moves
-/// it to another host.
+/// Hosts and a client on one switch, with the default keepalive and deadtime. The client keeps its ARP cache as a router does, so
+/// only an announcement moves it to another host.
 /// </summary>
 public sealed class PauseLab : AgentCluster
 {
@@ -104,6 +104,7 @@ public sealed class PauseLab : AgentCluster
     private ClusterTopology TopologyWith(params Resource[] resources) => new()
     {
         Name = "lab",
+        Timing = new Timing { InitdeadMs = 120_000 }, // an agent that starts late on a busy machine is not fenced
         Quorum = Network.Hosts.Count() == 2 ? new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } : new Quorum(),
         Nodes = [.. Network.Hosts.Select(NodeOnLan)],
         Paths = [new HeartbeatPath { Name = "lan", Kind = PathKind.Unicast }],
