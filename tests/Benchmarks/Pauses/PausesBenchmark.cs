@@ -24,9 +24,9 @@ internal static class PausesBenchmark
         try
         {
             Parallel.ForEach(sites, new ParallelOptions { MaxDegreeOfParallelism = 3 }, site => site.Start());
-            var silences = InEach(silent, lab => Measure(lab, NetworkPauses.Silence));
-            var carriers = InEach(dark, lab => Measure(lab, NetworkPauses.LoseCarriers));
-            var survived = InEach(searched, lab => Invariant($"{new SurvivedSilence(lab).FindSeconds():0.0}"));
+            var silences = InEach(silent, site => Measure(site, NetworkPauses.Silence));
+            var carriers = InEach(dark, site => Measure(site, NetworkPauses.LoseCarriers));
+            var survived = InEach(searched, site => Invariant($"{new SurvivedSilence(site).FindSeconds():0.0}"));
             Task.WaitAll(silences, carriers, survived);
             Console.WriteLine(Figures.Table("pauses", Heading,
             [
@@ -43,40 +43,42 @@ internal static class PausesBenchmark
         }
     }
 
-    private static Task<T[]> InEach<T>(Site[] sites, Func<PauseLab, T> measure) => Task.WhenAll(sites.Select(site =>
-        Task.Factory.StartNew(() => measure(site.Lab), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+    private static Task<T[]> InEach<T>(Site[] sites, Func<Site, T> measure) => Task.WhenAll(sites.Select(site =>
+        Task.Factory.StartNew(() => measure(site), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
 
     /// <returns>The runs, by the length of their pause.</returns>
-    private static ILookup<double, PauseCost> Measure(PauseLab lab, Action<TestNetwork, double> pause)
+    private static ILookup<double, PauseCost?> Measure(Site site, Action<TestNetwork, double> pause)
     {
         return Seconds.SelectMany(seconds => Enumerable.Repeat(seconds, Runs)).ToLookup(seconds => seconds, Suffer);
 
-        PauseCost Suffer(double seconds)
+        PauseCost? Suffer(double seconds)
         {
             // Otherwise the labs would keep in step with their heartbeats, and need the processors all at once.
             Thread.Sleep(Random.Shared.Next(2_000));
-            return lab.Suffer(network => pause(network, seconds));
+            return site.Suffer(network => pause(network, seconds));
         }
     }
 
-    private static string Row(string kind, double seconds, ILookup<double, PauseCost>[] contenders)
+    private static string Row(string kind, double seconds, ILookup<double, PauseCost?>[] contenders)
     {
         var single = MedianGap(contenders[0][seconds]);
         var cells = contenders.Skip(1).Select(costs => Cell([.. costs[seconds]], single));
         return Invariant($"{kind}, {seconds} s | {single:0.0} | {string.Join(" | ", cells)}");
     }
 
-    private static string Cell(List<PauseCost> runs, double single)
+    private static string Cell(List<PauseCost?> runs, double single)
     {
         (string Name, int Runs)[] harms =
         [
-            ("restart", runs.Count(cost => cost.Restarts > 0)),
-            ("move", runs.Count(cost => cost.Moves > 0)),
-            ("reset", runs.Count(cost => cost.Resets > 0)),
+            ("restart", runs.Count(cost => cost?.Restarts > 0)),
+            ("move", runs.Count(cost => cost?.Moves > 0)),
+            ("reset", runs.Count(cost => cost?.Resets > 0)),
+            ("unsettled after 2 min", runs.Count(cost => cost is null)),
         ];
         var added = Invariant($"{MedianGap(runs) - single:+0.0;-0.0;0}");
         return string.Join(", ", harms.Where(harm => harm.Runs > 0).Select(harm => $"{harm.Name} {harm.Runs}/{Runs}").Prepend(added));
     }
 
-    private static double MedianGap(IEnumerable<PauseCost> runs) => runs.Select(cost => cost.Gap.TotalSeconds).Order().ElementAt(Runs / 2);
+    private static double MedianGap(IEnumerable<PauseCost?> runs) =>
+        runs.Select(cost => cost?.Gap.TotalSeconds ?? double.PositiveInfinity).Order().ElementAt(Runs / 2);
 }

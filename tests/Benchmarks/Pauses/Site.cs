@@ -7,15 +7,22 @@ internal sealed class Site(Contender contender) : IDisposable
 {
     private IDisposable? _peer;
 
-    public PauseLab Lab { get; } = new(contender switch
+    public PauseLab Lab { get; private set; } = new(contender switch
     {
         Contender.SingleMachine => 1,
         Contender.VipPair or Contender.Keepalived => 2,
         _ => 3,
     });
 
+    /// <value>How often a host has given up the VIP.</value>
+    public int Removals => File.ReadLines(AddressLog).Count(line => line.StartsWith("Deleted", StringComparison.Ordinal));
+
+    private string AddressLog => Lab.PathOf("addresses");
+
     public void Start()
     {
+        foreach (var host in Lab.Network.Hosts)
+            Lab.Run(host, $"ip -4 -oneline monitor address >>{AddressLog} 2>&1 &");
         switch (contender)
         {
             case Contender.SingleMachine: StartSingleMachine(); break;
@@ -26,6 +33,24 @@ internal sealed class Site(Contender contender) : IDisposable
         }
 
         Lab.WaitUntilCalm();
+    }
+
+    /// <returns>Null if the cluster does not settle. A new one then takes its place.</returns>
+    public PauseCost? Suffer(Action<TestNetwork> pause)
+    {
+        try
+        {
+            return Lab.Suffer(pause);
+        }
+        catch (TimeoutException e)
+        {
+            Console.Error.WriteLine($"{contender}, last served by host {Lab.Client.Host}: {e.Message}");
+            Console.Error.WriteLine((_peer as PacemakerNodes)?.Run("crm_mon -1 || true"));
+            Dispose();
+            Lab = new PauseLab(Lab.Network.Hosts.Count());
+            Start();
+            return null;
+        }
     }
 
     public void Dispose()

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace ClusterPortal.Benchmarks.Pauses;
 
 /// <summary>Finds the longest silence after which no host has given up the VIP, or held it for a while beside its owner.</summary>
-internal sealed class SurvivedSilence(PauseLab lab)
+internal sealed class SurvivedSilence(Site site)
 {
     private const int StepMs = 100;
     private const int TooLongMs = 6_400;
@@ -13,13 +13,9 @@ internal sealed class SurvivedSilence(PauseLab lab)
     private const int CycleMs = 1_000;
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private readonly string _addressLog = lab.PathOf("addresses");
 
     public double FindSeconds()
     {
-        File.WriteAllText(_addressLog, "");
-        foreach (var host in lab.Network.Hosts)
-            lab.Run(host, $"ip -4 -oneline monitor address >>{_addressLog} 2>&1 &");
         var (survived, failed) = (0, TooLongMs);
         while (failed - survived > StepMs)
         {
@@ -37,10 +33,8 @@ internal sealed class SurvivedSilence(PauseLab lab)
     {
         var sinceMoment = (_clock.ElapsedMilliseconds + (attempt * CycleMs / Tries)) % CycleMs;
         Thread.Sleep(TimeSpan.FromMilliseconds(CycleMs - sinceMoment));
-        var removals = CountRemovals();
-        var cost = lab.Suffer(network => network.Silence(silenceMs / 1e3));
-        return cost.IsOnlyTime && CountRemovals() == removals;
+        var removals = site.Removals;
+        var cost = site.Suffer(network => network.Silence(silenceMs / 1e3));
+        return cost is { IsOnlyTime: true } && site.Removals == removals;
     }
-
-    private int CountRemovals() => File.ReadLines(_addressLog).Count(line => line.StartsWith("Deleted", StringComparison.Ordinal));
 }
