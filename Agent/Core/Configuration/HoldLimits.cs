@@ -30,14 +30,12 @@ internal readonly record struct HoldLimit(TimeSpan Length, HoldBound Bound);
 /// <summary>How long a node without a lease may keep a group's services running. See "Holding services" in docs/dev/protocol.md.</summary>
 internal static class HoldLimits
 {
-    private const int DefaultMs = 60_000;
-
     private static readonly TimeSpan ForAsynchronousPrimary = TimeSpan.FromSeconds(5);
 
     /// <summary>What a node reports for the default timeout of 10 s. A database's stop can need all of that.</summary>
     private static readonly TimeSpan ShortestWatchdog = TimeSpan.FromSeconds(11);
 
-    public static TimeSpan Declared(ClusterTopology topology) => TimeSpan.FromMilliseconds(topology.Timing.HoldMs ?? DefaultMs);
+    public static TimeSpan Declared(ClusterTopology topology) => TimeSpan.FromMilliseconds(topology.Timing.HoldMs ?? Timing.DefaultHoldMs);
 
     /// <param name="watchdog">As the node reports it; zero: it has none.</param>
     /// <param name="isSynchronous">By a clone's name: its primary is known to acknowledge nothing without a standby.</param>

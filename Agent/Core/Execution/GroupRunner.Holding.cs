@@ -9,13 +9,19 @@ public sealed partial class GroupRunner
     public void Hold(HoldGroup order)
     {
         ArgumentNullException.ThrowIfNull(order);
-        if (!_runs.TryGetValue(order.Group, out var run))
+        if (_runs.GetValueOrDefault(order.Group) is not { Phase: RunPhase.Started or RunPhase.Starting } run)
+        {
+            // Its resumption has just failed, and the core answers this with a stop.
+            ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Blocked));
             return;
+        }
+
         foreach (var resource in run.Resources)
             programs.EndMonitor(resource);
         if (!run.Resources.Any(GroupServices.IsNetwork))
             return;
-        run.HeldAddresses = [.. run.Addresses];
+        if (!run.ResumesFromHold)
+            run.HeldAddresses = [.. run.Addresses];
         StopAll(run, failure: null);
         run.Phase = RunPhase.Holding;
         run.Attempt = order.Attempt;

@@ -15,7 +15,7 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// AwaitingMigration            CancelMigration   Stopped
 /// Stopped, Failed              BeginStart        Changing(Start)
 /// AwaitingMigration            BeginStart        Changing(Start)
-/// Running                      BeginHold         LeftRunning, or Running without VIPs and routes
+/// Running, Changing(Resume)    BeginHold         LeftRunning, or Running without VIPs and routes
 /// LeftRunning                  BeginStart        Changing(Resume)
 /// Running                      BeginStart        Changing(Append)
 /// Running                      BeginRestart      Changing(Restart)
@@ -90,6 +90,9 @@ internal sealed class LocalGroup(string name)
 
     /// <summary>It has been held since its last start or stop.</summary>
     public bool WasHeld { get; private set; }
+
+    /// <summary>Only its VIPs and routes are starting, so it can be held again. Views change quickly while the links return.</summary>
+    public bool ResumesFromHold => WasHeld && Phase is Changing { Change: GroupChange.Resume };
 
     public bool HasNetwork => Resources.Any(GroupServices.IsNetwork);
 
@@ -218,7 +221,7 @@ internal sealed class LocalGroup(string name)
 
     public void BeginHold(GroupHold hold, Instant now)
     {
-        Require(Phase is Running);
+        Require(Phase is Running || ResumesFromHold);
         if (HasNetwork)
             BeginAttempt(new LeftRunning(), now);
         Hold = hold with { IsOffNetwork = !HasNetwork };
@@ -391,7 +394,7 @@ internal sealed class LocalGroup(string name)
     {
         (Phase, Attempt, Since) = (phase, Attempt + 1, now);
         Hold = null;
-        WasHeld = false;
+        WasHeld &= phase is Changing { Change: GroupChange.Resume };
     }
 
     private void Require(bool allowed, [CallerMemberName] string transition = "")

@@ -89,7 +89,8 @@ internal sealed class GroupHolds(
     }
 
     private bool IsFullyStarted(LocalGroup group) =>
-        group is { Phase: GroupPhase.Running, NeedsLease: true, DeferredEdit: null, DeferredRestart: null, Established.FailedAppend: null }
+        (group.Phase is GroupPhase.Running || group.ResumesFromHold)
+        && group is { NeedsLease: true, DeferredEdit: null, DeferredRestart: null, Established.FailedAppend: null }
         && group.Migration.State == MigrationState.None && !groups.IsIncomplete(group) && !groups.IsLeftAlone(group);
 
     /// <summary>Somebody took this node for off, as after a false confirmation. A peer that is heard only one way can tell too.</summary>
