@@ -105,7 +105,7 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
     }
 
     /// <summary>While an edit waits, the group answers on the addresses that it had.</summary>
-    private static IReadOnlyList<string> Owners(SimulatedCluster simulated, string name) =>
+    private static List<string> Owners(SimulatedCluster simulated, string name) =>
         simulated.Cluster.Owners(name).Where(node => !IsHeld(simulated, node, name)).ToList() is { Count: > 0 } owners ? owners
         : [.. from report in simulated.Reports
               let former = report.Groups.Where(g => g.Group == name).SelectMany(g => g.DeferredEdit?.Previous ?? [])
