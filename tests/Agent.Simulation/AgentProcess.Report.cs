@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation;
@@ -41,8 +42,16 @@ public sealed partial class AgentProcess
             }), .. _machine.PromotionReports, .. _delivery, .. report.Conditions],
             Cloud = CloudReports() is [_, ..] cloud ? cloud : null,
             ResourceTimes = _programs.Times.All,
-            Warnings = _machine.DiskFails ? [.. report.Warnings, NodeWarning.StateUnwritable] : report.Warnings,
+            Warnings = [.. report.Warnings, .. HostWarnings()],
         };
+    }
+
+    private IEnumerable<string> HostWarnings()
+    {
+        if (_machine.DiskFails)
+            yield return NodeWarning.StateUnwritable;
+        if (_machine.Link == LinkState.NoCarrier && _addresses.Set.Where(_gate.IsOpen).ToList() is [_, ..] vips)
+            yield return $"{NodeWarning.NoCarrier} {SimulatedAddresses.Interface}: {string.Join(", ", vips)}";
     }
 
     private string? LackingResource(string group, Eligibility sum) => sum.State != EligibilityState.Unready ? null

@@ -41,7 +41,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
         if (group.Resources.Any(IsTwice) && view.Verdict.Grade == "good")
             yield return RunsTwice;
         if (!IsServed(group) && outage is null && !Has(ProblemCode.GroupIncomplete, group.Name) && !Has(ProblemCode.ClusterSilent, "")
-            && view.Members.All(view.IsReporting) && !IsServedUnedited(group))
+            && view.Members.All(view.IsReporting) && !IsServedUnedited(group) && !SaysNoCarrier(group))
             yield return $"no problem says that {group.Name} is not served";
         if (outage is { Causes.Count: 0 } && !NamesItsCause(outage, group))
             yield return $"{outage.Key} names no cause: {outage.Message}";
@@ -57,6 +57,10 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
         WaitReasons.Quorum or null => false,
         _ => outage.Data.ContainsKey("on") || _nodes.Any(m => m.Agent?.StateOf(group.Name) is GroupState.Starting or GroupState.Stopping),
     };
+
+    private bool SaysNoCarrier(Group group) => view.Problems.Where(problem => problem.Code == NodeWarning.NoCarrier)
+        .SelectMany(problem => problem.Data["warning"].Split([' ', ',']))
+        .Any(named => group.Resources.OfType<IpResource>().Any(vip => vip.Address == named));
 
     private IEnumerable<string> OfNode(Machine machine)
     {
@@ -106,6 +110,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
                 cluster.Revisions.Any(revision => revision.Timing.DeadtimeMs > machine!.Topology.Timing.DeadtimeMs),
             NodeWarning.RecordsUnconfirmed => _nodes.Any(m => m.StoredAttributes is null)
                 && cluster.Machines.Any(m => !m.Healthy && cluster.Voters.Votes(m) && machine!.Topology.Nodes.All(n => n.Name != m.Name)),
+            NodeWarning.NoCarrier => machine!.Link == Execution.LinkState.NoCarrier,
             NodeWarning.StateUnwritable => machine!.DiskFails,
             NodeWarning.UnorderedCopy => machine!.Kernel.Services.Count > 0,
             NodeWarning.FormerNode => cluster.Machines.Any(other => other != machine && other.Healthy && IsOut(other)),

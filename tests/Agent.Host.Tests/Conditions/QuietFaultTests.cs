@@ -26,6 +26,25 @@ public sealed class QuietFaultTests : IDisposable
         _hosts.Until(() => Problem(1, "no-carrier:a/uplink") is null, "the problem outlasts the fault");
     }
 
+    [RootFact]
+    public void A_service_without_a_carrier_says_so_and_moves_only_when_another_node_has_one()
+    {
+        foreach (var host in Enumerable.Range(1, 3))
+            _hosts.Run(host, "ip link add uplink type veth peer name far; ip link set uplink up; ip link set far up");
+        var service = new CommandResource { Name = "service", Start = ["/bin/sleep", "0"], Stop = ["/bin/sleep", "0"] };
+        Start(new Group { Name = "web", Resources = [service, Vip with { Address = "198.51.100.1", Interface = "uplink" }] });
+
+        foreach (var standby in Enumerable.Range(2, 2))
+            _hosts.Run(standby, "ip link set far down");
+        _hosts.Until(() => Report(2).Conditions.Count > 0, "the standby does not report its carrier");
+        _hosts.Run(1, "ip link set far down");
+        _hosts.Until(() => Problem(1, "no-carrier:a/uplink")?.Severity == ProblemSeverity.Critical, "the lost carrier is no problem");
+        Assert.Equal(GroupState.Started, Report(1).Groups[0].State);
+
+        _hosts.Run(2, "ip link set far up");
+        _hosts.Until(() => Report(2).Groups is [{ State: GroupState.Started }], "the group stays without a carrier");
+    }
+
     [NamespaceFact]
     [Trait("Suite", "both")]
     public void A_prefix_that_takes_clients_from_the_default_route_is_a_problem_but_a_network_of_its_own_is_not()
@@ -68,9 +87,12 @@ public sealed class QuietFaultTests : IDisposable
 
     public void Dispose() => _hosts.Dispose();
 
-    private void Start(IpResource vip, params NodeCondition[] conditions)
+    private void Start(IpResource vip, params NodeCondition[] conditions) =>
+        Start(new Group { Name = "web", Resources = [vip], Conditions = conditions });
+
+    private void Start(Group group)
     {
-        var trio = SeparateHosts.Trio(new Group { Name = "web", Resources = [vip], Conditions = conditions });
+        var trio = SeparateHosts.Trio(group);
         _topology = trio with { Timing = trio.Timing with { DeadtimeMs = 30_000 } }; // a busy machine is no failure
         _hosts.StartAll(_topology);
         _hosts.Until(() => _hosts.TryReport(1)?.Groups is [{ State: GroupState.Started }], "the group does not start");
