@@ -41,21 +41,21 @@ public sealed partial class ClusterNode
     {
         if (_hadLease)
         {
+            Hold(reason); // first, so that no reader of the events takes a held group for lost
             var running = string.Join(", ", _groups.Table.All.Where(g => !g.Idle && g.NeedsLease).Select(g => g.Name));
             _step.Emit(EventKind.LeaseLost, EventSeverity.Error, ("groups", running), ("reason", reason.Code()));
             _step.Changed = true;
         }
 
-        LetGo(reason);
         _hadLease = false;
+        _groups.Control.StopAll(reason);
     }
 
     /// <summary>Under freeze and ignore nothing is held, because the end of a lease is then a fault of this host.</summary>
-    private void LetGo(StopReason reason)
+    private void Hold(StopReason reason)
     {
         if (_hadLease && !_quorum.AlwaysNeedsFencing && !_departure.Begun)
             _holds.Begin(reason, LeaseEnd, WatchdogInForce);
-        _groups.Control.StopAll(reason);
     }
 
     private void RenewLease()

@@ -32,7 +32,10 @@ public sealed partial class ClusterNode
         var outvoted = !elsewhere.IsEmpty && _quorum.Quorate(elsewhere);
         _evicted = !_quorum.RunsWithoutQuorum && (outvoted || (_hadLease && excluded && AcceptReleases(elsewhere)));
         if (_evicted)
-            LetGo(StopReason.Excluded);
+        {
+            Hold(StopReason.Excluded);
+            _groups.Control.StopAll(StopReason.Excluded);
+        }
 
         var stranded = _quorum.Exclusive && LeaseEnd <= _step.Now && !_views.Installed && !_quorum.Quorate(_connectivity.Agreed);
         var releases = (excluded || stranded) && (!_groups.Table.AnyNeedsLease || LeaseEnforcedAt <= _step.Now);

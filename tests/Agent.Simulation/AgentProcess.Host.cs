@@ -48,6 +48,8 @@ public sealed partial class AgentProcess : IEventSink
     {
         var up = _machine.Link == LinkState.Up;
         Enqueue(_machine.Links);
+        if (up && _addresses.AnyIsMissing)
+            _addresses.Inspect();
         OnLoop(() =>
         {
             if (up)

@@ -23,7 +23,8 @@ public sealed partial class AgentProcess
         var peers = Report().Peers.Where(peer => peer.Up).Select(peer => _cluster[peer.Node].Agent).OfType<AgentProcess>().ToList();
         foreach (var group in Topology.Groups.Where(group => group.MoveWhenNotServed == true))
         {
-            if (peers.Count > 0 && _cluster.Owners(group.Name) is [var owner])
+            var isDeclared = _cluster.Topology.Groups.Any(newest => newest.Name == group.Name);
+            if (peers.Count > 0 && isDeclared && _cluster.Owners(group.Name) is [var owner])
                 Enqueue(Observe(group.Name, owner, peers));
         }
 

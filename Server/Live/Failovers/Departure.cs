@@ -47,6 +47,10 @@ internal sealed class Departure
         var endsWithoutQuorum = needsLease && topology.Quorum.NoQuorum == NoQuorumPolicy.Stop;
         if (WasReachable || !endsWithoutQuorum || !group.Resources.Any(resource => resource is IpResource))
             return;
+        // An owner that started the group during the silence had its lease from other voters.
+        if (history.ElementAtOrDefault(move.Floor - 1) is { Kind: EventKind.GroupStarted } start
+            && start.Order > silence.Since + _keepalive)
+            return;
         var refusal = silence.LeaseRefusal(topology);
         Proof ??= refusal;
         HasBegun |= refusal is not null;
@@ -152,7 +156,8 @@ internal sealed class Departure
     private bool IsBridgedByHold(ClusterEvent leaseLost)
     {
         var withoutLease = _ownWords.SkipWhile(e => e.Id != leaseLost.Id).TakeWhile(e => e.Kind != EventKind.LeaseGained).ToList();
-        return withoutLease.Exists(IsHold) && !withoutLease.Exists(IsStop);
+        var lastChange = _ownWords.TakeWhile(e => e.Id != leaseLost.Id).LastOrDefault(e => IsHold(e) || e.Kind == EventKind.LeaseGained);
+        return lastChange?.Kind == EventKind.GroupHeld && !withoutLease.Exists(IsStop);
     }
 
     /// <summary>The owner kept the group for longer than a lease, so other peers must have gone on hearing it.</summary>

@@ -144,6 +144,8 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
             done(new Dictionary<InterfaceAddress, Sentence>());
         });
 
+    public bool AnyIsMissing => !_served.Keys.All(_kernel.Addresses.Contains);
+
     /// <summary>Addresses may have gone: served ones are restored, or reported as lost if that stays impossible.</summary>
     public void Inspect() => Post(Instantly, () => Inspect(Now));
 

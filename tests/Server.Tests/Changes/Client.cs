@@ -63,9 +63,7 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
     /// <summary>A clone is served by several nodes. Null: by none.</summary>
     public bool IsOn(string? node) => node is null ? Node is null : cluster[node].Powered && isServedBy(cluster[node]);
 
-    /// <summary>While its rename waits, a program runs under its previous name.</summary>
-    public bool IsSubjectOf(Impact impact) =>
-        impact.Kind == kind && (impact.Subject == subject || (kind == ImpactKind.Resource && impact.Subject == Edits.OtherName(subject)));
+    public bool IsSubjectOf(Impact impact) => impact.Kind == kind && (impact.Subject == subject || impact.Subject == OtherName());
 
     public void Ask()
     {
@@ -92,7 +90,7 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
         var usesFallback = service.Fallback is not null && !cluster.Machines.Any(m => m.Powered && answers(m) && Forwards(m, false));
         var known = new (ClusterTopology? Topology, bool Forwards)[cluster.Machines.Count];
         return !SimulatedTable.Forwards(topology, service, reachesServers: true, orFallback: true) ? null
-            : new(cluster, ImpactKind.Service, service.Name, $"{service.Protocol} {service.Address}:{service.Port}", IsServedBy)
+            : new(cluster, ImpactKind.Service, service.Name, KeyOf(service), IsServedBy)
             {
                 Group = topology.Groups.FirstOrDefault(g => g.Resources.Any(r => (r as IpResource)?.Address == service.Address))
                     ?.Name ?? "",
@@ -110,6 +108,8 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
             return known[machine.Index].Forwards && answers(machine);
         }
     }
+
+    private static string KeyOf(VirtualService service) => $"{service.Protocol} {service.Address}:{service.Port}";
 
     private static string KeyOf(Resource resource) => (resource as OcfResource)?.Is() ?? resource.Name;
 
@@ -135,6 +135,11 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
             return false;
         };
     }
+
+    /// <summary>While its rename waits, a program runs under its previous name. A second operator sees a service's new one.</summary>
+    private string? OtherName() => kind == ImpactKind.Resource
+        ? Edits.OtherName(subject)
+        : cluster.Topology.VirtualServices.FirstOrDefault(service => KeyOf(service) == key)?.Name;
 
     private Machine? Server()
     {
