@@ -35,7 +35,7 @@ public sealed record GroupReport
     /// </value>
     public string? RunsUpTo { get; init; }
 
-    /// <value>The node has lost its lease, and keeps the group's services running for this much longer. Null: the group is not held.</value>
+    /// <value>The node has lost its lease, and keeps the group's services running for this much longer. Null: it is not held.</value>
     public long? HoldRemainingMs { get; init; }
 
     /// <value>What the group still runs while an edit waits until the cluster manages it again. Null: no edit waits.</value>

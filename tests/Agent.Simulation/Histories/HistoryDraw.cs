@@ -37,6 +37,8 @@ internal static class HistoryDraw
         while (tale.Now < plan.Length.TotalMilliseconds)
         {
             var storm = new Storm(tale, random, cluster);
+            if (plan.Guests) // so that the first faults meet a migration
+                tale.Say($"move {cluster.Groups[0].Name} to {random.Pick(cluster.Nodes)}");
             storm.Rage(10 + random.Below(40));
             if (cluster.NeedsAll)
                 storm.BringBack();
