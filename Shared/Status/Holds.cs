@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Status;
 
 /// <summary>What people are told about a node that has lost its lease, and keeps its services running for a time.</summary>
-public static class Holds
+internal static class Holds
 {
     /// <summary>Its state then says starting or started, although it neither starts nor serves.</summary>
     public static bool IsHeld(this GroupReport report) => report is { HoldRemainingMs: not null };
@@ -12,7 +12,6 @@ public static class Holds
     /// <summary>Where the group is held, and for how long; null: nowhere.</summary>
     public static Sentence? Describe(GroupView group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         if (group.Reports.Max(on => on.Report.HoldRemainingMs) is not { } leftMs)
             return null;
         var nodes = string.Join(", ", group.Reports.Where(on => on.Report.IsHeld()).Select(on => on.Node));
@@ -22,7 +21,6 @@ public static class Holds
     /// <summary>For an operator who confirms that the node is off; null: any hold is over. Exceptions may have ended it sooner.</summary>
     public static Sentence? Warning(ClusterView view, string node)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var topology = view.Status.Topology;
         var holdMs = topology.Timing.HoldMs ?? Timing.DefaultHoldMs;
         if (holdMs == 0 || !topology.Groups.Any(group => MayBeHeld(group) && ClusterJudge.MayRun(topology, group, node)))

@@ -28,38 +28,9 @@ public sealed partial class GroupRunner(
     ILease lease, VipFilterControl vipFilter, IAddressKeeper keeper, IProgramRunner programs, RunnerPorts ports)
 {
     private readonly Dictionary<string, GroupRun> _runs = new(StringComparer.Ordinal);
-    private readonly HashSet<(string Group, string Interface)> _withoutCarrier = [];
-    private readonly HashSet<string> _reportedCarriers = new(StringComparer.Ordinal);
     private AddressRunner? _vips;
 
     private AddressRunner Vips => _vips ??= new AddressRunner(vipFilter, keeper, ports.OnLoop, Failed);
-
-    /// <summary>Groups that hold an address on this interface fail at once, unless services would stop with them.</summary>
-    public void CarrierLost(string name, ClusterTopology topology)
-    {
-        foreach (var run in _runs.Values)
-        {
-            if (run.TrackedVipOn(name) is not { } resource)
-                continue;
-            if (GroupServices.StoppingWith(run.Group, topology).Any())
-                ReportCarrier(run, resource, name);
-            else
-                Failed(run, resource, AddressRunner.NoCarrier(name));
-        }
-    }
-
-    /// <summary>
-    /// Clears the failures that this interface's missing carrier caused. <see cref="HostNeeds"/> does the same only for a loss that it
-    /// saw: not for a short one, for a VIP that follows a service, or for a group that depends on another.
-    /// </summary>
-    public void CarrierBack(string name)
-    {
-        foreach (var (group, _) in _withoutCarrier.Where(f => f.Interface == name))
-            ports.Answer(new CleanupRequested(group, KeepsYield: true));
-        _withoutCarrier.RemoveWhere(f => f.Interface == name);
-        if (_reportedCarriers.Remove(name))
-            ports.Answer(new CarrierReturned(name));
-    }
 
     public void Change(ChangeGroup order)
     {
@@ -141,12 +112,6 @@ public sealed partial class GroupRunner(
         ArgumentNullException.ThrowIfNull(renewal);
         if (!vipFilter.Renew(renewal.End))
             ports.Answer(new FilterExpired());
-    }
-
-    private void ReportCarrier(GroupRun run, Resource vip, string name)
-    {
-        _reportedCarriers.Add(name);
-        ports.Answer(new CarrierLost(name, new GroupFailure(run.Group, vip.Name, AddressRunner.NoCarrier(name))));
     }
 
     private void Adopt(IReadOnlyList<(Group Group, uint Attempt)> groups)

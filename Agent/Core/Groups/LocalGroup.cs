@@ -392,7 +392,9 @@ internal sealed class LocalGroup(string name)
 
     private void BeginAttempt(GroupPhase phase, Instant now)
     {
-        (Phase, Attempt, Since) = (phase, Attempt + 1, now);
+        Phase = phase;
+        Attempt++;
+        Since = now;
         Hold = null;
         WasHeld &= phase is Changing { Change: GroupChange.Resume };
     }

@@ -29,15 +29,21 @@ internal sealed class UnseenCopies(StepContext step, ClusterConfig cluster, Peer
     {
         // An absent node may have had a lease between two views, and may not know of a revision that shortens the hold.
         if (_view != views.Accepted.Id)
-            (_view, _leaselessSince) = (views.Accepted.Id, step.Now);
+        {
+            _view = views.Accepted.Id;
+            _leaselessSince = step.Now;
+        }
+
         if (HoldLimits.Declared(cluster.Topology) > _longestHold)
             _longestHold = HoldLimits.Declared(cluster.Topology);
         NextDeadline = Instant.Never;
         var nodes = PossibleHolders();
         foreach (var member in views.Accepted.Members.Without(cluster.Self))
             nodes = HasUnpublishedCopy(member, committed) ? nodes.With(member) : nodes;
-        if (nodes != _nodes)
-            (_nodes, Names) = (nodes, cluster.Roster.Names(nodes));
+        if (nodes == _nodes)
+            return;
+        _nodes = nodes;
+        Names = cluster.Roster.Names(nodes);
     }
 
     private NodeSet PossibleHolders()

@@ -61,7 +61,8 @@ internal sealed class SwitchNotes(VirtualCluster cluster, ClusterTopology topolo
     /// <summary>A real stop may take longer than the last one did, so even one that ends in time is worth a word.</summary>
     private Sentence? Reset(VirtualWatchdog watchdog)
     {
-        var (node, seconds) = (watchdog.Node, (long)watchdog.ResetsAfter.TotalSeconds);
+        var node = watchdog.Node;
+        var seconds = (long)watchdog.ResetsAfter.TotalSeconds;
         if (watchdog.HasReset)
             return $"The watchdog resets {node}, whose services still run {seconds} s after its lease. It is assumed to stay off.";
         if (length > watchdog.ResetsAfter && cluster.Steps.Exists(step => step.Node == node && StopsService(step)))

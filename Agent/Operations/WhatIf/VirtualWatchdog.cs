@@ -14,7 +14,8 @@ internal sealed class VirtualWatchdog
 
     public VirtualWatchdog(VirtualNode node, VirtualTime time)
     {
-        (_node, _time) = (node, time);
+        _node = node;
+        _time = time;
         _time.After(Interval, Look);
     }
 

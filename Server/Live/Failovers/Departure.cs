@@ -34,7 +34,10 @@ internal sealed class Departure
         var isLeftAlone = group.Unmanaged == true || topology.Nodes.Any(node => node.Name == _owner && node.Maintenance);
         var needsLease = move.To is not null || !isLeftAlone;
         var losesNothingInHold = !group.Resources.Any(resource => resource.Has(ResourceTraits.NetworkOnly));
-        Stop = _ownWords.Find(e => IsStop(e) || (needsLease && IsLeaseLost(e) && !(losesNothingInHold && IsBridgedByHold(e))));
+        var lostLeases = _ownWords.Where(e => needsLease && IsLeaseLost(e)).ToList();
+        if (losesNothingInHold)
+            lostLeases.RemoveAll(IsBridgedByHold);
+        Stop = _ownWords.Find(e => IsStop(e) || lostLeases.Contains(e));
         Proof = Events.Find(e => e.Id == Stop?.Id || IsOrder(e));
         HasBegun = Stop is not null || move.To is not null || Events.Exists(e => e.Is(EventKind.GroupStarting, "group", _group));
         if (Silence.Of(AboutOwner(move, topology), (Stop ?? Reboot)?.Order ?? long.MaxValue, topology.Timing) is not { } silence)

@@ -16,7 +16,8 @@ internal sealed class SurvivedSilence(Site site)
 
     public double FindSeconds()
     {
-        var (survived, failed) = (0, TooLongMs);
+        var survived = 0;
+        var failed = TooLongMs;
         while (failed - survived > StepMs)
         {
             var middle = (survived + failed) / 2;
