@@ -48,6 +48,22 @@ public sealed class NetworkPauseTests(ITestOutputHelper output)
         void Suffer(string name, Action pause) => AssertWritesResume(cluster, database, name, pause, () => database.IsInSync());
     }
 
+    [RootFact]
+    public void A_virtual_machine_runs_on_through_switch_reboots()
+    {
+        using var cluster = new GuideCluster("virtual-machine", output);
+        using var machine = VirtualMachineTests.Start(cluster);
+
+        Suffer("the LAN switch reboots", () => cluster.LoseCarriers(RebootSeconds, cluster.Cables(Lan)));
+        Suffer("both switches reboot", () => cluster.LoseCarriers(RebootSeconds, cluster.Cables(Lan, Backup)));
+
+        void Suffer(string name, Action pause)
+        {
+            VirtualMachineTests.WaitForMachine(cluster, machine);
+            AssertRunsOn(cluster, machine, "pgrep qemu-system", name, pause);
+        }
+    }
+
     /// <summary>The writer reads its server's host name, which only a superuser may.</summary>
     private static void AdmitWriter(GuideCluster cluster, string primary)
     {

@@ -40,7 +40,7 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
         Assert.Null(cluster.Try(from, "pgrep qemu-system"));
     }
 
-    private static Client Start(GuideCluster cluster)
+    internal static Client Start(GuideCluster cluster)
     {
         cluster.Start();
         var owner = cluster.Topology.Nodes.Single(node => cluster.Runs(node.Name, "vm1")).Name;
@@ -61,7 +61,7 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
         cluster.Apply("kvm1", CanonicalJson.Read(CanonicalJson.Write(imported).Replace("/dev/disk/by-id/scsi-san-images", "/dev/sdc")));
     }
 
-    private static void WaitForMachine(GuideCluster cluster, Client machine) => cluster.Until(
+    internal static void WaitForMachine(GuideCluster cluster, Client machine) => cluster.Until(
         () => cluster.Topology.Nodes.All(n => cluster.Runs(n.Name, "storage")) && machine.Steady is { } host && cluster.Runs(host, "vm1"),
         "the storage or the virtual machine does not run");
 
