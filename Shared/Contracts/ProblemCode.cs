@@ -242,7 +242,7 @@ public static class ProblemCode
     /// <manual severity="warning" subject="group" details="placement.md#how-a-node-is-chosen"/>
     public const string NoStandby = "no-standby";
 
-    /// <summary>A <c>move</c> has pinned it. It is a warning while a better node is available.</summary>
+    /// <summary>A <c>move</c> has pinned it. It is a warning while its release would move the group.</summary>
     /// <manual severity="warning, info" subject="group" details="everyday.md#move-a-group-and-release-it"/>
     public const string GroupPinned = "group-pinned";
 

@@ -53,6 +53,21 @@ public sealed class WholeVerdictTests : Circuit
         Assert.Equal(ServiceLevel.Partial, levels.OfCluster());
     }
 
+    [Theory]
+    [InlineData(FailbackMode.Off, ProblemSeverity.Info)]
+    [InlineData(FailbackMode.After, ProblemSeverity.Warning)]
+    [InlineData(FailbackMode.On, ProblemSeverity.Warning)]
+    public void A_pin_is_a_warning_only_if_its_release_would_move_the_group(FailbackMode failback, ProblemSeverity severity)
+    {
+        CandidateReport[] candidates = [new("lvs-master", "possible", 100, "lower-score"), new("lvs-backup", "chosen", 50, "move")];
+        var status = Edits.RunningOn("lvs-backup")
+            .WithPlan(new PlacementReport { Group = "lvs", Target = "lvs-backup", Candidates = candidates });
+
+        var view = ClusterView.Of(status with { Topology = status.Topology with { Failback = new() { Mode = failback } } });
+
+        Assert.Equal(severity, Assert.Single(view.Problems, problem => problem.Code == ProblemCode.GroupPinned).Severity);
+    }
+
     [Fact]
     public void A_pin_names_all_its_VIPs_and_outweighs_the_scores()
     {
@@ -62,7 +77,7 @@ public sealed class WholeVerdictTests : Circuit
             .WithPlan(new PlacementReport { Group = "lvs", Target = "lvs-backup", Candidates = candidates })
             .With("lvs-backup", own => own with { Addresses = [own.Addresses[0], own.Addresses[0] with { Address = second.Address }] });
         var group = status.Topology.Groups[0];
-        group = group with { Resources = [.. group.Resources, second] };
+        group = group with { Resources = [.. group.Resources, second], Failback = new() { Mode = FailbackMode.On } };
         Portal.Status = status with { Topology = status.Topology with { Groups = [group] } };
 
         Assert.Contains("pinned 192.168.2.254, 192.168.2.240 to lvs-backup", Visit().Find(".verdict").TextContent);

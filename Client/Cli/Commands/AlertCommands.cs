@@ -33,7 +33,8 @@ internal static class AlertCommands
         {
             if (session.Args.GetValue(recipient) is not { } to)
             {
-                Print(session, await PostAsync(session, "test", []));
+                var sent = await TestAlert.SendAsync(session);
+                session.Printer.Print(sent.Answer, () => [.. Lines(CliJson.Read<ClusterAlerts>(sent.Answer)), "", sent.Outcome]);
                 return;
             }
 

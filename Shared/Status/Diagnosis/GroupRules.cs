@@ -224,17 +224,19 @@ internal static class GroupRules
         { Nodes = nodes, Suspects = [.. Exclusions(group), .. CopyRules.StoppedCopies(view, group), .. faults.Select(fault => fault.Key)] };
     }
 
-    /// <summary>A pin overrides scores and weights, so it matters most while the plan has a better node.</summary>
+    /// <summary>A pin overrides scores and weights, so it is a warning only while its release would move the group.</summary>
     private static Finding? Pinned(ClusterView view, GroupView group)
     {
         if (group.Plan?.Candidates.FirstOrDefault(c => c.Node == group.PinnedTo) is not { } pin)
             return null;
-        var better = pin.Verdict != "chosen" ? null
-            : group.Plan.Candidates.Where(c => c.Verdict == "possible" && Rank(c).CompareTo(Rank(pin)) > 0).MaxBy(Rank);
+        var takers = group.Plan.Candidates.Where(c => c.Verdict == "possible" && FailsBackTo(c.Node));
+        var better = pin.Verdict == "chosen" ? takers.Where(c => Rank(c).CompareTo(Rank(pin)) > 0).MaxBy(Rank) : null;
         return new(ProblemCode.GroupPinned, better is null ? Info : Warning, SubjectKind.Group, group.Name,
             $"A move has pinned {group.Name} to {pin.Node}, so preferences and weights do not move it.",
             ProblemRemedies.Release)
         { Nodes = [pin.Node], Data = [("preferred", better?.Node)], Action = new(OperationKind.Move, Group: group.Name) };
+
+        bool FailsBackTo(string node) => group.Declared.FailbackTo(node, view.Status.Topology.Failback).Mode != FailbackMode.Off;
 
         (int, int) Rank(CandidateReport c) =>
             (c.Score ?? 0, view.Status.Topology.Nodes.FirstOrDefault(node => node.Name == c.Node)?.Priority ?? 0);

@@ -60,6 +60,24 @@ public sealed class OnCallTests(HastyPortal hasty) : IClassFixture<HastyPortal>,
     }
 
     [Fact]
+    public async Task A_test_alert_ends_with_whether_it_has_arrived()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        await CreateAsync(Roles.Operator, receiver.Url);
+        Assert.EndsWith("Every recipient accepted the test message.", (await _user.OkAsync("alerts", "test")).TrimEnd());
+
+        receiver.Answer = (503, "");
+        Assert.Matches(@"has NOT reached .*HTTP 503.*\s*$", await _user.OkAsync("alerts", "test"));
+    }
+
+    [Fact]
+    public async Task A_test_alert_without_a_recipient_says_so()
+    {
+        await CreateAsync(Roles.Operator);
+        Assert.Contains("the cluster has no recipient", await _user.OkAsync("alerts", "test"));
+    }
+
+    [Fact]
     public async Task An_admin_tests_a_recipient_without_saving_it_and_it_gets_the_documented_keys()
     {
         await using var receiver = await Receiver.StartAsync();
