@@ -104,7 +104,7 @@ public static class PartsApi
         var document = new DocumentParts(head.Topology);
         if (change(document, body.Value) is { } refused)
             return Problems.Of(refused);
-        var parsed = TopologyText.Parse(document.Text);
+        var parsed = TopologyText.Parse(document.Text, head.Topology);
         if (parsed.Error is { } malformed)
             return Problems.Of(malformed);
         if (how.DryRun)

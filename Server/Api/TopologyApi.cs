@@ -74,6 +74,7 @@ public static class TopologyApi
     {
         if (cluster is null)
             return file.Written;
+        file = file with { Written = OmittedForwarding.Fill(file.Written, file.Json, cluster.Head.Topology) };
         if (keep == "unlisted")
             return file.ApplyTo(cluster.Head.Topology);
         if (keep == "all" || file.IsUnchangedExport)

@@ -13,7 +13,7 @@ public sealed partial class Portal
         string cluster, string document, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, async actor => TopologyText.Parse(document) is { Error: { } error }
             ? new Answer<ClusterOperation>(null, error)
-            : (await admission.StageAsync(new(actor, cluster, CanonicalJson.Read(document), etag, why), new(Accept: accept),
+            : (await admission.StageAsync(new(actor, cluster, ReadEdited(cluster, document), etag, why), new(Accept: accept),
                 cancellationToken)).Answer);
 
     public Task<Answer<ClusterOperation>> StageRollback(

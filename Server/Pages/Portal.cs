@@ -59,7 +59,7 @@ public sealed partial class Portal(
     public Task<Answer<TopologyPlan>> Plan(string cluster, string document, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Viewer, actor => TopologyText.Parse(document) is { Error.Problems: { } problems }
             ? Task.FromResult(Answers.Ok(new TopologyPlan(problems, [])))
-            : plans.PlanAsync(cluster, CanonicalJson.Read(document), actor.Has(Roles.Admin), cancellationToken));
+            : plans.PlanAsync(cluster, ReadEdited(cluster, document), actor.Has(Roles.Admin), cancellationToken));
 
     public Task<Answer<AgentDescription>> DescribeAgent(string cluster, string agent, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, async _ =>
@@ -71,7 +71,7 @@ public sealed partial class Portal(
         string cluster, string document, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, async actor => TopologyText.Parse(document) is { Error: { } error }
             ? new Answer<RevisionInfo>(null, error)
-            : (await admission.SaveAsync(new(actor, cluster, CanonicalJson.Read(document), etag, why), new(Accept: accept),
+            : (await admission.SaveAsync(new(actor, cluster, ReadEdited(cluster, document), etag, why), new(Accept: accept),
                 cancellationToken)).Answer);
 
     public Task<Answer<TopologyPlan>> PlanRollback(string cluster, long number, CancellationToken cancellationToken = default) =>
@@ -131,4 +131,11 @@ public sealed partial class Portal(
     public Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(string cluster, string? node, int minutes, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, async actor => nodeCommand.AddTo(
             await enrolment.CreateTokenAsync(actor, cluster, node, AgentKinds.Agent, minutes, cancellationToken), navigation.BaseUri));
+
+    /// <summary>A document whose shape has been checked, as the next revision of that cluster.</summary>
+    private ClusterTopology ReadEdited(string cluster, string document)
+    {
+        var written = CanonicalJson.Read(document);
+        return live.Find(cluster) is { } there ? OmittedForwarding.Fill(written, document, there.Head.Topology) : written;
+    }
 }

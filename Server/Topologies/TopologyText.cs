@@ -6,6 +6,10 @@ namespace ClusterPortal.Server.Topologies;
 /// <summary>Reads a topology that a user has sent as JSON. Only its shape is checked here.</summary>
 public static class TopologyText
 {
+    /// <summary>Reads the next revision of a cluster.</summary>
+    public static Answer<ClusterTopology> Parse(string document, ClusterTopology current) =>
+        Parse(document).As(written => OmittedForwarding.Fill(written, document, current));
+
     public static Answer<ClusterTopology> Parse(string document)
     {
         var parsed = CanonicalJson.Parse(document);

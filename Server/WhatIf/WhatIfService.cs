@@ -31,7 +31,7 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
         ClusterTopology? draft = null;
         if (question.Document is { } document)
         {
-            var parsed = TopologyText.Parse(document);
+            var parsed = TopologyText.Parse(document, there.Head.Topology);
             if (parsed.Error is { } malformed)
                 return new(null, malformed);
             draft = TopologySecrets.Restore(parsed.Value!, there.Head.Topology).Topology; // else *** would count as a change

@@ -13,7 +13,18 @@ public static class SparseJson
         Prune(root, topology, []);
         if (root["timing"] is JsonObject kept && TimingDefaults.Follow(topology.Timing, kept.ContainsKey) != topology.Timing)
             root["timing"] = timing;
+        foreach (var (i, service) in topology.VirtualServices.Index().Where(one => !OmittedForwarding.UsesOnlyGate(one.Item)))
+            SpellOutGate(root["virtualServices"]![i]!, service);
         return root.ToJsonString();
+    }
+
+    /// <summary>Beside another method, an omitted one may mean that method (<see cref="OmittedForwarding"/>).</summary>
+    private static void SpellOutGate(JsonNode entry, VirtualService service)
+    {
+        foreach (var server in entry["realServers"]!.AsArray())
+            server!["forwarding"] ??= "gate";
+        if (service.Fallback is { } fallback && !OmittedForwarding.IsLoopback(fallback.Address))
+            entry["fallback"]!["forwarding"] ??= "gate";
     }
 
     private static void Prune(JsonNode? node, object? value, Dictionary<Type, JsonObject> defaults)

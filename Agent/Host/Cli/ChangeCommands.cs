@@ -40,7 +40,7 @@ internal static class ChangeCommands
         // Standard input may be anybody's file, so it is not remembered.
         var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
         var applied = TopologyInput.Read(file);
-        var meant = applied.ApplyTo(session.Topology);
+        var meant = OmittedForwarding.Fill(applied.ApplyTo(session.Topology), applied.Json, session.Topology);
         foreach (var kept in applied.Kept(meant))
             Terminal.Note($"warning: {kept.Message}");
         var (plan, revision) = await session.ApplyAsync(meant, file: file);
@@ -53,7 +53,8 @@ internal static class ChangeCommands
     {
         var document = JsonNode.Parse(CanonicalJson.Write(Secrets.Hide(session.Topology)))!;
         verb.Edits(session.Args).ApplyTo(document);
-        return session.ApplyAsync(TopologyInput.ReadEdited(document.ToJsonString()));
+        var json = document.ToJsonString();
+        return session.ApplyAsync(OmittedForwarding.Fill(TopologyInput.ReadEdited(json), json, session.Topology));
     });
 
     private static Command Rollback(TimeProvider time)
