@@ -28,9 +28,11 @@ package_previous_release() {
 
 # A file's name must match whole, so that pair.md does not select web-pair.md.
 guides_matching() { # a file's name or path, or any other part of a path
-  local part=$1
+  local part=$1 page
   [[ $part != *.md ]] || part=/${part#./}
-  grep -rlx --include='*.md' '<!-- lab' ./README.md ./docs | grep -F -- "$part" | cut -c3- | sort
+  grep -rlx --include='*.md' '<!-- lab' ./README.md ./docs ./tests/Guides | sort | while read -r page; do
+    if [[ $page == *"$part"* ]] || grep -qF -- "$part: " <(grep '^<!-- follow ' "$page"); then echo "${page#./}"; fi
+  done
 }
 
 test_guides() { # part of a page's path, options of "build/guide run"

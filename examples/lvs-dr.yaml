@@ -1,23 +1,16 @@
-# LVS direct routing: two directors and two web servers in one network. All four vote.
+# LVS direct routing: two directors and two web servers in one network. Only the directors run an agent.
 name: lvs-dr
+quorum: { policy: two-node, acceptSplitRisk: true }    # both directors hold the VIP if they lose contact
 paths:
   - { name: lan, kind: unicast }
-  - { name: backup, kind: unicast }    # on another switch
 nodes:
   - name: lb1
     roles: [director]
     priority: 110
-    addresses: [{ path: lan, address: 192.0.2.11 }, { path: backup, address: 203.0.113.11 }]
+    addresses: [{ path: lan, address: 192.0.2.11 }]
   - name: lb2
     roles: [director]
-    addresses: [{ path: lan, address: 192.0.2.12 }, { path: backup, address: 203.0.113.12 }]
-  - name: web1
-    votes: 2                   # four equal votes could split evenly
-    roles: [real-server]
-    addresses: [{ path: lan, address: 192.0.2.21 }, { path: backup, address: 203.0.113.21 }]
-  - name: web2
-    roles: [real-server]
-    addresses: [{ path: lan, address: 192.0.2.22 }, { path: backup, address: 203.0.113.22 }]
+    addresses: [{ path: lan, address: 192.0.2.12 }]
 groups:
   - name: web
     resources:

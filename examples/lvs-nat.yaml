@@ -1,6 +1,7 @@
 # LVS NAT: the VIP is in 192.0.2.0/24, the web servers are in 198.51.100.0/24, and the directors are in both.
-# web1 has the third vote. web2 runs no agent.
+# Only the directors run an agent.
 name: lvs-nat
+quorum: { policy: two-node, acceptSplitRisk: true }    # both directors hold the VIP if they lose contact
 paths:
   - { name: inside, kind: unicast }
   - { name: backup, kind: unicast }    # on another switch
@@ -12,9 +13,6 @@ nodes:
   - name: lb2
     roles: [director]
     addresses: [{ path: inside, address: 198.51.100.12 }, { path: backup, address: 203.0.113.12 }]
-  - name: web1
-    roles: [real-server]
-    addresses: [{ path: inside, address: 198.51.100.21 }, { path: backup, address: 203.0.113.21 }]
 groups:
   - name: web
     resources:

@@ -1,19 +1,17 @@
-# LVS tunnelling: the web servers are behind a router, in 203.0.113.0/24. Heartbeats cross that router too.
-# web1 has the third vote. web2 runs no agent.
+# LVS tunnelling: the web servers are behind a router, in 203.0.113.0/24.
+# Only the directors run an agent.
 name: lvs-tun
+quorum: { policy: two-node, acceptSplitRisk: true }    # both directors hold the VIP if they lose contact
 paths:
-  - { name: routed, kind: unicast }
+  - { name: lan, kind: unicast }
 nodes:
   - name: lb1
     roles: [director]
     priority: 110
-    addresses: [{ path: routed, address: 192.0.2.11 }]
+    addresses: [{ path: lan, address: 192.0.2.11 }]
   - name: lb2
     roles: [director]
-    addresses: [{ path: routed, address: 192.0.2.12 }]
-  - name: web1
-    roles: [real-server]
-    addresses: [{ path: routed, address: 203.0.113.21 }]
+    addresses: [{ path: lan, address: 192.0.2.12 }]
 groups:
   - name: web
     resources:

@@ -7,6 +7,7 @@ from pathlib import Path
 PROMPT = re.compile(r"([a-z][\w-]*(?:,[a-z][\w-]*)*)# (.+)")
 ACTION = re.compile(r"\((power off|power on|reboot|unplug|plug in) (?:(eth\d) of )?([\w-]+)\)")
 HIDDEN_WAIT = re.compile(r"<!-- (until .*) -->")
+FOLLOW = re.compile(r"<!-- follow (\S+): (.+) -->")
 DEBIAN = "Debian"
 RHEL = "RHEL"
 # What differs between two correct runs: dates, times, durations, the product's version, and generated keys.
@@ -20,6 +21,7 @@ class Failure(Exception):
 
 @dataclasses.dataclass
 class Step:
+    page: "Page"
     line: int
     indent: str
     hosts: list  # none for an action
@@ -49,14 +51,17 @@ def essence(lines):
 class Page:
     def __init__(self, path):
         self.path = Path(path)
-        text = self.path.read_text()
-        self.lines = text.splitlines()
-        lab = re.search(r"^<!-- lab\n(.*?)^-->", text, re.M | re.S)
-        if not lab:
-            raise Failure(f'{path} has no "<!-- lab" comment that lists its hosts.')
-        self.hosts = {words[0]: words[1:] for words in map(str.split, lab[1].splitlines()) if words}
-        self.headings, self.steps = [], []
+        self.lines = self.path.read_text().splitlines()
+        self.headings: list[tuple[int, str]] = []  # each with the index of its first step
+        self.steps: list[Step] = []
         self.parse()
+
+    @property
+    def hosts(self) -> dict[str, list[str]]:
+        lab = re.search(r"^<!-- lab\n(.*?)^-->", "\n".join(self.lines), re.M | re.S)
+        if not lab:
+            raise Failure(f'{self.path} has no "<!-- lab" comment that lists its hosts. Its test may be in tests/Guides.')
+        return {words[0]: words[1:] for words in map(str.split, lab[1].splitlines()) if words}
 
     def parse(self):
         fenced, step = False, None
@@ -70,16 +75,19 @@ class Page:
             elif wait := HIDDEN_WAIT.fullmatch(line):
                 self.steps[-1].hidden_remark = wait[1]
                 step = None
+            elif followed := FOLLOW.fullmatch(line):
+                self.steps += Page((self.path.parent / followed[1]).resolve()).section(followed[2])
+                step = None
             elif not fenced and text and len(indent) < 4:
                 step = None
                 if line.startswith("#"):
-                    self.headings.append((number, text.lstrip("# ")))
+                    self.headings.append((len(self.steps), text.lstrip("# ")))
             elif ACTION.fullmatch(text):
-                self.steps.append(step := Step(number, indent, [], text, number + 1))
+                self.steps.append(step := Step(self, number, indent, [], text, number + 1))
             elif prompt := PROMPT.fullmatch(text):
                 end = self.end_of_command(number)
                 command = "\n".join([prompt[2], *(more[len(indent):] for more in self.lines[number + 1:end])])
-                self.steps.append(step := Step(number, indent, prompt[1].split(","), command, end))
+                self.steps.append(step := Step(self, number, indent, prompt[1].split(","), command, end))
             elif step and text:
                 step.shown = self.lines[step.end:number + 1]
 
@@ -92,11 +100,20 @@ class Page:
         return last + 1
 
     def between(self, start, until):
-        first, last = self.heading(start) if start else 0, self.heading(until) if until else len(self.lines)
-        return [step for step in self.steps if first <= step.line < last]
+        first = self.first_step(self.heading(start)) if start else 0
+        last = self.first_step(self.heading(until)) if until else len(self.steps)
+        return self.steps[first:last]
+
+    def section(self, words: str) -> list[Step]:
+        """The steps up to the next heading of any level."""
+        heading = self.heading(words)
+        return self.steps[self.first_step(heading):self.first_step(heading + 1)]
+
+    def first_step(self, heading: int) -> int:
+        return self.headings[heading][0] if heading < len(self.headings) else len(self.steps)
 
     def heading(self, words):
-        found = [number for number, text in self.headings if words in text]
+        found = [index for index, (_, text) in enumerate(self.headings) if words in text]
         if len(found) != 1:
             raise Failure(f'{len(found)} headings of {self.path} contain "{words}".')
         return found[0]

@@ -22,7 +22,7 @@ def follow(page, steps, lab, record):
     started = time.monotonic()
     steps = [step for step in steps if not step.hosts or hosts_for(step, lab)]
     for step in steps:
-        print(f"{time.monotonic() - started:5.0f} s  {page.lines[step.line].strip()}", flush=True)
+        print(f"{time.monotonic() - started:5.0f} s  {step.page.lines[step.line].strip()}", flush=True)
         try:
             if not step.hosts:
                 act(lab, *ACTION.fullmatch(step.text).groups())
@@ -30,9 +30,9 @@ def follow(page, steps, lab, record):
             with concurrent.futures.ThreadPoolExecutor() as pool:
                 outputs = list(pool.map(lambda host: perform(step, host, record), hosts_for(step, lab)))
             if not step.matches(outputs[0]):
-                page.record(step, outputs[0])
+                step.page.record(step, outputs[0])
         except Failure as failure:
-            raise Failure(f"{page.path}:{step.line + 1}: {failure}") from None
+            raise Failure(f"{step.page.path}:{step.line + 1}: {failure}") from None
     print(f"{time.monotonic() - started:5.0f} s  {page.path}: {len(steps)} steps passed", flush=True)
 
 

@@ -20,7 +20,7 @@ public sealed class ManualQuestionTests
     [InlineData("guides/floating-ip#one-vip", "One VIP on each node of a pair", "two VIPs")]
     [InlineData("troubleshooting#why", "Why did the pair fail over last night?", "why did it move", "why failover")]
     [InlineData("load-balancing#can-real-servers", "Can real servers keep their own gateway (SNAT)?")]
-    [InlineData("guides/lvs-nat#add-a-real-server", "snat")]
+    [InlineData("guides/lvs#add-a-real-server", "snat")]
     [InlineData("everyday#", "sticky sessions", "change the weight of a backend", "Where is the config file?", "maintenance mode")]
     [InlineData("troubleshooting#", "both nodes have the VIP", "VIP keeps flapping")]
     [InlineData("install#run-", "Does it run in a container?", "in front of Kubernetes", "Does it run on VMware or OpenStack?")]

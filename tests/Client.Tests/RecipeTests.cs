@@ -82,10 +82,26 @@ public sealed class RecipeTests : Circuit
     }
 
     [Fact]
-    public void Only_named_real_servers_become_voting_nodes()
+    public void The_directors_of_an_LVS_pair_do_not_depend_on_the_votes_of_their_servers()
     {
         var recipe = new LvsRecipe();
         var answers = Answered(recipe);
+        answers.Machines.RemoveAll(machine => machine.Role == MachineRole.Witness);
+        answers.AcceptSplitRisk = true;
+
+        var topology = recipe.Build(answers);
+
+        Assert.Equal((2, QuorumPolicy.TwoNode), (topology.Nodes.Count, topology.Quorum.Policy));
+        Assert.All(topology.VirtualServices[0].RealServers, server => Assert.NotNull(server.Name));
+        Assert.True(new RecipeReview(recipe, answers).IsReady);
+    }
+
+    [Fact]
+    public void On_request_named_real_servers_become_voting_nodes()
+    {
+        var recipe = new LvsRecipe();
+        var answers = Answered(recipe);
+        answers.ServersRunAgents = true;
         answers.Machines.RemoveAll(machine => machine.Role == MachineRole.Witness);
         answers.Machines.First(machine => machine.IsServer).Name = "";
         var topology = recipe.Build(answers);
@@ -167,6 +183,7 @@ public sealed class RecipeTests : Circuit
         page.Find("[name=Fallback]").Input("127.0.0.1");
         page.Find("[name=Ping]").Input("192.168.2.1, 192.168.2.2");
         page.Find("[name=FailsBack]").Change(true);
+        page.Find("[name=ServersRunAgents]").Change(true);
         page.Find("[name=SecondPath]").Change(nameof(SecondPath.Link));
         foreach (var (i, node) in demo.Nodes.Index())
             Enter(page, i + 1, node.Name, node.Addresses[0].Address);

@@ -67,6 +67,7 @@ public sealed class FirstWeekTests : IAsyncLifetime, IDisposable
 
         await Page.GetByLabel("Role of machine 1").SelectOptionAsync("HostAndServer");
         await Page.GetByLabel("Role of machine 2").SelectOptionAsync("HostAndServer");
+        await Page.Locator("[name=ServersRunAgents]").CheckAsync();
         await Page.Locator("[name=SecondPath]").SelectOptionAsync("Link");
         await _session.PictureAsync("week-recipe");
         await PressAsync("Create shop");

@@ -46,6 +46,9 @@ public static class ManualMoves
     private static string? MergedSection(string? address, string anchor) => (address, anchor) switch
     {
         ("dev/measurements", "many-vips") => "figures#many-vips-and-routed-vips",
+        ("guides/lvs", "add-a-real-server-without-an-agent") => "guides/lvs#direct-routing-dr",
+        ("guides/lvs", "set-it-up") => "guides/lvs#create-the-cluster",
+        ("guides/lvs-nat" or "guides/lvs-tun", "set-it-up" or "prepare-the-hosts" or "next-steps") => Successor(address),
         ("figures", "each-packet") => "figures#throughput",
         ("figures", "recorded-downtime") => "served#the-downtime-of-a-failover",
         ("figures", "safety") => "limits#safety",
@@ -57,6 +60,8 @@ public static class ManualMoves
     {
         "comparison" => "concepts#compared-with-keepalived-and-pacemaker",
         "zh-Hans/comparison" => "zh-Hans/concepts#与-keepalived-和-pacemaker-的比较",
+        "guides/lvs-nat" => "guides/lvs#lvs-with-nat",
+        "guides/lvs-tun" => "guides/lvs#lvs-with-tunnels",
         "platforms" => "install#platforms",
         "draft-checks" => "changes",
         "dev/behaviour" => "dev/protocol",

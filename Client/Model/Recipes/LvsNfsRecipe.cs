@@ -9,7 +9,7 @@ public sealed class LvsNfsRecipe : LvsRecipe
 
     public override RecipeSketch Sketch => new("users", "split", "folder", "folder");
 
-    protected override bool NeedsAgents => true;
+    internal override bool NeedsAgents => true;
 
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) =>
         [.. base.Questions(answers), RecipeField.Export, RecipeField.DocumentRoot, RecipeField.Unit];

@@ -5,7 +5,7 @@ public enum MachineRole
     /// <summary>May run the service. With LVS, that is the load balancer.</summary>
     Host,
 
-    /// <summary>A real server. If it has a name, it runs an agent and votes.</summary>
+    /// <summary>A real server. <see cref="Recipe.RunsAgent"/> says whether it is a node too.</summary>
     Server,
 
     HostAndServer,

@@ -80,6 +80,8 @@ public abstract class Recipe
             return NeedsAgents ? "New_MissingServerNames" : "New_MissingServers";
         if (NeedsAgents && Servers(answers).Any(server => !server.Complete))
             return "New_MissingServerNames";
+        if (Servers(answers).Any(server => server.Address.Length == 0))
+            return "New_MissingServers";
         if (answers.SecondPath == SecondPath.Network && agents.Exists(machine => machine.SecondAddress.Length == 0))
             return "New_MissingSecond";
         if (Fences(answers) && hosts.Exists(h => h.Bmc.Length == 0))
@@ -105,10 +107,17 @@ public abstract class Recipe
     }
 
     /// <summary>The machines that run an agent, in the order of the topology's nodes.</summary>
-    internal List<RecipeMachine> Agents(RecipeAnswers answers) => [.. Entered(answers).Where(machine => machine.RunsAgent)];
+    internal List<RecipeMachine> Agents(RecipeAnswers answers) => [.. Entered(answers).Where(machine => RunsAgent(machine, answers))];
 
     /// <summary>The real servers run resources, so each needs an agent.</summary>
-    protected virtual bool NeedsAgents => false;
+    internal virtual bool NeedsAgents => false;
+
+    internal bool RunsAgent(RecipeMachine machine, RecipeAnswers answers)
+    {
+        if (machine.Role != MachineRole.Server)
+            return true;
+        return machine.Name.Length > 0 && (NeedsAgents || answers.ServersRunAgents);
+    }
 
     protected abstract IEnumerable<RecipeField> Questions(RecipeAnswers answers);
 

@@ -15,6 +15,9 @@ public sealed class RecipeAnswers
 
     public SecondPath SecondPath { get; set; }
 
+    /// <summary>Off at first, so that the directors do not depend on the votes of the servers that they balance.</summary>
+    public bool ServersRunAgents { get; set; }
+
     public bool FailsBack { get; set; }
 
     public ForwardingMethod Forwarding { get; set; } = ForwardingMethod.Gate;

@@ -10,16 +10,19 @@ public sealed class RecipeErrors(Recipe recipe, RecipeAnswers answers, FormProbl
     public IReadOnlyList<ValidationProblem> Of(RecipeField question) =>
         [.. errors.Under("").Where(error => QuestionOf(ChangePlace.Named(error.Pointer, errors.Root)) == question)];
 
-    public IReadOnlyList<ValidationProblem> OfName(RecipeMachine machine) => errors.Under(Node(machine) + "/name");
+    public IReadOnlyList<ValidationProblem> OfName(RecipeMachine machine) =>
+        errors.Under((recipe.RunsAgent(machine, answers) ? Node(machine) : Server(machine)) + "/name");
 
     public IReadOnlyList<ValidationProblem> OfAddress(RecipeMachine machine)
     {
-        var server = $"/virtualServices/0/realServers/{recipe.Servers(answers).ToList().IndexOf(machine)}";
+        var server = Server(machine);
         return [.. errors.Under(Node(machine) + "/addresses/0"), .. errors.At(server), .. errors.At(server + "/address")];
     }
 
     public IReadOnlyList<ValidationProblem> OfSecondAddress(RecipeMachine machine) =>
         [.. errors.At(Node(machine) + "/addresses"), .. errors.Under(Node(machine) + "/addresses/1")];
+
+    private string Server(RecipeMachine machine) => $"/virtualServices/0/realServers/{recipe.Servers(answers).ToList().IndexOf(machine)}";
 
     private string Node(RecipeMachine machine) => $"/nodes/{recipe.Agents(answers).IndexOf(machine)}";
 

@@ -20,8 +20,6 @@ public sealed class RecipeMachine(MachineRole role)
 
     public bool IsServer => Role is MachineRole.Server or MachineRole.HostAndServer;
 
-    public bool RunsAgent => Role != MachineRole.Server || Name.Length > 0;
-
     public bool Blank => Name.Length + Address.Length == 0;
 
     public bool Complete => Name.Length > 0 && Address.Length > 0;

@@ -39,6 +39,7 @@ public static class SetupStops
         await page.Locator(".machines select").First.SelectOptionAsync("HostAndServer");
         await page.Locator("[name=SecondPath]").SelectOptionAsync("Link");
         await page.Locator("[name=Link]").WaitForAsync();
+        await page.Locator(".risk input").CheckAsync();
         await Assertions.Expect(page.Locator(".review button.primary")).ToBeEnabledAsync();
     }
 

@@ -6,7 +6,25 @@ namespace ClusterPortal.Server.Tests.Manual;
 public sealed partial class GuideTests
 {
     private static IEnumerable<ManualPage> Guides =>
-        ManualPage.All.Where(page => page.Text.Contains("\n<!-- lab\n", StringComparison.Ordinal));
+        ManualPage.All.Where(page => page.Text.Contains("\n<!-- lab\n", StringComparison.Ordinal))
+            .Concat(FollowedSections.Select(page => new ManualPage(page.Key)));
+
+    /// <summary>For each page of the manual, the headings that the tests in tests/Guides name.</summary>
+    private static ILookup<string, string> FollowedSections => Directory.GetFiles(Path.Combine(ManualPage.Root, "tests/Guides"))
+        .SelectMany(file => Follow().Matches(File.ReadAllText(file)))
+        .ToLookup(match => match.Groups["page"].Value, match => match.Groups["heading"].Value, StringComparer.Ordinal);
+
+    [Fact]
+    public void The_tests_of_a_page_follow_every_section_that_has_a_command()
+    {
+        Assert.NotEmpty(FollowedSections);
+        foreach (var followed in FollowedSections)
+        {
+            var sections = new ManualPage(followed.Key).Text.Split("\n#").Where(section => Command().IsMatch(section));
+            var headings = sections.Select(section => section.Split('\n')[0]);
+            Assert.All(headings, heading => Assert.Contains(followed, words => heading.Contains(words, StringComparison.Ordinal)));
+        }
+    }
 
     [Theory]
     [MemberData(nameof(ExampleTests.Examples), MemberType = typeof(ExampleTests))]
@@ -43,4 +61,7 @@ public sealed partial class GuideTests
 
     [GeneratedRegex(@"^ *[a-z][\w,-]*# .*", RegexOptions.Multiline, 10_000)]
     private static partial Regex Command();
+
+    [GeneratedRegex(@"^<!-- follow \.\./\.\./(?<page>\S+): (?<heading>.+) -->", RegexOptions.Multiline, 10_000)]
+    private static partial Regex Follow();
 }
