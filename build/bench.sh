@@ -80,7 +80,7 @@ bench_lab_test() { # seconds, class, runs
 # Every published comparison, or the named ones. Each replaces its tables in docs/figures.md as soon as it ends.
 bench_all() { # [NAME...]
   local name failed=()
-  [ $# -gt 0 ] || set -- defaults failover reliability throughput checks agent ocf
+  [ $# -gt 0 ] || set -- defaults pauses failover reliability throughput checks agent ocf
   prepare_bench
   build_programs
   export PORTAL_FIGURES=$root/TestResults/figures
