@@ -128,6 +128,10 @@ public static class Grades
         _ => "waiting",
     };
 
+    public static string Of(ClusterOperation operation) => operation is { Shortfall: not null } ? "warn" : Of(operation.State);
+
+    public static string Word(ClusterOperation operation) => operation is { Shortfall: not null } ? "incomplete" : Word(operation.State);
+
     public static string Word(OperationState state) => state switch
     {
         OperationState.Running => "running",

@@ -19,6 +19,9 @@ internal sealed record ActionOrigin(
         OperationKind.OutOfService, OperationKind.InService, OperationKind.Fence,
     ];
 
+    /// <value>Null: the action has no undo, or a portal before 0.7.0 has begun it.</value>
+    public Reserves? Reserves { get; init; }
+
     public static ActionOrigin Of(OperationRequest request, ClusterStatus status)
     {
         var view = ClusterView.Of(status);
@@ -28,7 +31,10 @@ internal sealed record ActionOrigin(
             witnesses.Remove(request.Target ?? request.Node!);
         var emptiesNode = request.Kind is OperationKind.Standby or OperationKind.OutOfService;
         var leaving = emptiesNode ? ActionPlanner.BusyOn(view, request.Node!) : [];
-        return new(request with { Why = "" }, newestEvent, witnesses, [.. leaving]);
+        return new(request with { Why = "" }, newestEvent, witnesses, [.. leaving])
+        {
+            Reserves = new ActionPlanner(request, status).Plan().Value?.Reserves,
+        };
     }
 
     /// <returns>Null while the status does not allow it.</returns>
@@ -41,8 +47,8 @@ internal sealed record ActionOrigin(
             RecentEvents = [.. now.RecentEvents.Where(e => e.Id <= NewestEvent)],
             Operations = [.. now.Operations.Where(other => other.StartedAt < operation.StartedAt)],
         };
-        var plan = new ActionPlanner(Request, before).Plan().Value;
-        if (plan is null || Leaving.Count == 0)
+        var plan = new ActionPlanner(Request, before) { Reserves = Reserves, Leaving = Leaving }.Plan().Value;
+        if (plan is null || Leaving.Count == 0 || Request.Kind != OperationKind.Standby)
             return plan;
 
         // The new plan knows only the groups that are still on the node. Those that have left must serve again too.

@@ -53,12 +53,16 @@ internal sealed class PortalAction(
         run.Find(step.Findings(end));
         if (step.Stopped(end).ToList() is [_, ..] stopped)
             run.Tell(operation => operation with { StoppedGroups = stopped });
+        if (step.Shortfall(end) is not { } shortfall)
+            return;
+        run.Find([shortfall]);
+        run.Tell(operation => operation with { Shortfall = Sentence.Text(shortfall) });
     }
 
     public async Task BeginAsync(ActionPlan step, bool isUndo)
     {
         if (step.Change is not null)
-            await ChangeAsync(step);
+            await ChangeAsync(step, isUndo);
         if (isUndo && step.Command is { } undo)
             await agents.AskAsync(run.ClusterId, step.Nodes[0], undo, step.AnswerWithin, run.Ending);
         else
@@ -88,12 +92,12 @@ internal sealed class PortalAction(
     }
 
     /// <summary>A small change fits any document: when someone else was first it is made to theirs.</summary>
-    private async Task ChangeAsync(ActionPlan plan)
+    private async Task ChangeAsync(ActionPlan plan, bool isUndo)
     {
         for (var tries = 1; ; tries++)
         {
             var head = cluster.Head;
-            var why = run.Now.Why is { Length: > 0 } given ? given : Sentence.Text(plan.Why);
+            var why = run.Now.Why is { Length: > 0 } given && !isUndo ? given : Sentence.Text(plan.Why);
             var edit = new TopologyEdit(actor, head.Name, plan.Change!(head.Topology), head.ETag, why) { What = run.Now.Kind };
             var saved = await topologies.SaveAsync(edit, run.Ending);
             if (saved.Value is { } revision)
@@ -102,7 +106,10 @@ internal sealed class PortalAction(
                 return;
             }
 
-            if (saved.Error!.Code != Codes.PreconditionFailed || tries == MostTries)
+            var isFinal = saved.Error!.Code != Codes.PreconditionFailed || tries == MostTries;
+            if (isFinal && isUndo)
+                throw new OperationFailedException($"The action has cost clients their service, and was not undone: {saved.Error.Message}");
+            if (isFinal)
                 throw new OperationFailedException($"{saved.Error.Message}");
             await run.PauseAsync(Rollout.LookEvery);
         }

@@ -102,6 +102,10 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
     /// <value>For store-revision, between the members of a cluster without a portal.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RevisionEnvelope? Revision { get; init; }
+
+    /// <value>For rollout, between such members: what the second one needs to continue it, as JSON.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Rollout { get; init; }
 }
 
 /// <param name="Findings">What the command found out, one finding a line of words; for run-check and self-test.</param>

@@ -48,6 +48,12 @@ public sealed record ClusterOperation
     /// <value>The groups that stay stopped although the action has succeeded, because no node may run them. Null: none.</value>
     public IReadOnlyList<string>? StoppedGroups { get; init; }
 
+    /// <value>The request was carried out, but has not met its purpose: the state that was reached instead. Null: it has.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Shortfall { get; init; }
+
+    public KeyedMessage? KeyedShortfall { get => KeyedText.Of(Shortfall); init => Shortfall = KeyedText.Link(Shortfall, value); }
+
     /// <value>Why it failed or was rolled back, and what to do.</value>
     public string? Error { get; init; }
 

@@ -8,7 +8,7 @@ public enum ServiceResult
     /// <summary>What was served still is, except what the plan said would stop.</summary>
     Confirmed,
 
-    /// <summary>A node does not report, or another change has followed.</summary>
+    /// <summary>A node does not report, or another change has followed, and no loss by this change is known.</summary>
     Unknown,
     Lost,
 }
@@ -18,6 +18,7 @@ public sealed class ServiceWatch
 {
     private const int MostReasons = 5;
 
+    /// <summary>Beyond the deadtime, after which a lost node is no member and the others' reports are enough.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestRepair = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(15);
@@ -30,6 +31,7 @@ public sealed class ServiceWatch
     private AnswerWatch? _answers;
     private HarmWatch? _watch;
     private List<HarmFinding> _findings = [];
+    private List<Impact> _otherStops = [];
     private int _relapses;
     private TimeSpan _heardAt;
 
@@ -68,22 +70,51 @@ public sealed class ServiceWatch
     public ServiceResult? Next(ClusterView now, TimeSpan age)
     {
         ArgumentNullException.ThrowIfNull(now);
-        if (now.Status.Cluster.Revision > _revision || age > Longest)
+        if (age > Longest)
             return ServiceResult.Unknown;
-        if (now.Status.Nodes.Any(node => _before.IsReporting(node.Name) && now.ReportOf(node.Name)?.RevisionNumber != _revision))
-            return age - _heardAt > LongestSilence ? ServiceResult.Unknown : null;
+        var silent = SilentIn(now);
+        if (silent.Exists(node => !now.HasQuorum || now.Members.Contains(node)))
+        {
+            var deadtime = TimeSpan.FromMilliseconds(now.Status.Topology.Timing.DeadtimeMs);
+            return age - _heardAt > LongestSilence + deadtime ? ServiceResult.Unknown : null;
+        }
+
         _heardAt = age;
-        return Judge(now, age);
+        var isFollowed = now.Status.Cluster.Revision > _revision;
+        var isDisturbed = !IsRepair && (isFollowed || silent.Count > 0);
+        Excuse(isDisturbed ? new OtherCauses(_before, _plan, now, isFollowed).Stops() : []);
+        var result = Judge(now, age);
+        return isDisturbed && result == ServiceResult.Confirmed ? ServiceResult.Unknown : result;
+    }
+
+    /// <summary>The nodes that reported before the change, and do not report the newest revision.</summary>
+    internal List<string> SilentIn(ClusterView now)
+    {
+        var newest = Math.Max(_revision, now.Status.Cluster.Revision);
+        var expected = now.Status.Nodes.Select(node => node.Name).Where(_before.IsReporting);
+        return [.. expected.Where(node => now.ReportOf(node)?.RevisionNumber != newest)];
     }
 
     private static string KeyOf(ClusterProblem problem) =>
         $"{problem.Severity} {ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item)}";
 
+    /// <summary>The judge starts anew whenever the stops change that it must not blame on this change.</summary>
+    private void Excuse(List<Impact> stops)
+    {
+        if (stops.SequenceEqual(_otherStops))
+            return;
+        _otherStops = stops;
+        _baseline = null;
+        _answers = null;
+        _watch = null;
+        _relapses = 0;
+    }
+
     private ServiceResult? Judge(ClusterView now, TimeSpan age)
     {
         var topology = now.Status.Topology;
         var isAffected = IsRepair || SettlingTimes.NeedsAnswers(_plan);
-        _baseline ??= HarmBaseline.OfPlan(_before, topology, _plan, _revision);
+        _baseline ??= HarmBaseline.OfPlan(_before, topology, _plan with { Impacts = [.. _plan.Impacts, .. _otherStops] }, _revision);
         _answers ??= new AnswerWatch(_baseline.Answers, _ => isAffected);
         _watch ??= new HarmWatch(_answers);
 
@@ -95,7 +126,7 @@ public sealed class ServiceWatch
         _watch.Note(judge, losses, now, age);
 
         var keepsDying = _relapses > 1;
-        var grace = IsRepair ? LongestRepair : SettlingTimes.Grace(topology, _plan, Kept.DownIn(now));
+        var grace = IsRepair ? LongestRepair : SettlingTimes.Grace(topology, _plan, _baseline.Kept.DownIn(now));
         if (keepsDying || _watch.HasLasted(grace))
             return ServiceResult.Lost;
         var isQuiet = age - _watch.WellSince >= SettlingTimes.Quiet(topology, _plan);
@@ -105,7 +136,7 @@ public sealed class ServiceWatch
     /// <summary>One stage with all nodes and groups. The watch may have begun late, so the agents' uptimes tell the stage's age.</summary>
     private HarmScope ScopeOf(ClusterView now, TimeSpan age)
     {
-        var reports = now.Reports.Where(report => _before.IsReporting(report.Node)).ToList();
+        var reports = now.Reports.Where(report => _before.IsReporting(report.Node) && report.RevisionNumber >= _revision).ToList();
         var nodes = reports.Select(report => report.Node).ToHashSet(StringComparer.Ordinal);
         var altered = new Alterations { Groups = [.. now.Groups.Concat(_before.Groups).Select(group => group.Name)] };
         return new(altered, nodes, IsLast: true, reports.Select(SinceChange).Append(age).Max());

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Planning;
@@ -46,13 +48,20 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         {
             Seconds = parsed.GetValue(Flags.Timeout),
             Commit = step => CommitAsync(request, step, hasShownPlan: true),
+            CommitUndo = CommitUndo,
         };
         if (OperationRequest.HasPlan(request.Kind) && !ActionCommands.MakesRevision(request.Kind)
             && !await ApproveAsync(request, before.Status))
             return;
-        await (ForLocalAgent(request, self) is { } local ? TellAgentAsync(local, watch) : CarryOutAsync(request, before.Status, watch));
-        if (!IsDryRun)
-            NextStep.Print(request);
+        if (ForLocalAgent(request, self) is not { } local)
+        {
+            await CarryOutAsync(request, before.Status, watch);
+            return;
+        }
+
+        await TellAgentAsync(request, local, watch);
+        if (new ActionPlanner(request, before.Status).Plan().Value?.Shortfall(before.Status) is { } shortfall)
+            Terminal.Line($"{request.Kind} {request.Node ?? request.Group}: {shortfall}");
     }
 
     /// <summary>The local agent takes these without a plan, so they also work where the cluster cannot be read.</summary>
@@ -117,9 +126,10 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         }
     }
 
-    private async Task TellAgentAsync(ControlRequest request, ActionWatch watch)
+    private async Task TellAgentAsync(OperationRequest action, ControlRequest request, ActionWatch watch)
     {
         var response = ControlCommands.Show(ControlClient.Ask(_state, request));
+        NextStep.Print(action);
         // The note comes before the wait, because the pin also remains if the move fails.
         if (request is { Verb: OperationKind.Move, Target: not null })
             Terminal.Note($"The move pins {request.Group} to {request.Target}. The command \"release {request.Group}\" removes the pin.");
@@ -135,16 +145,18 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         var planned = new ActionPlanner(request, status).Plan();
         var action = planned.Value ?? throw new AgentException(planned.Error!.Message);
         if (action.Change is null)
-            await CommandAsync(action, watch);
+            await CommandAsync(request, action, watch);
         else
             await ChangeAsync(request, action, watch);
         if (!IsDryRun)
-            Terminal.Line($"{request.Kind} {action.Subject}: {(Waits ? "done" : "requested")}");
+            Terminal.Line($"{request.Kind} {action.Subject}: {watch.Shortfall?.ToString() ?? (Waits ? "done" : "requested")}");
     }
 
     private async Task ChangeAsync(OperationRequest request, ActionPlan first, ActionWatch watch)
     {
         var revision = await CommitAsync(request, first, hasShownPlan: false);
+        if (!IsDryRun)
+            NextStep.Print(request);
         if (!Waits)
             return;
         var end = await watch.FollowAsync(first, revision);
@@ -161,13 +173,27 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         return applied.Revision.Number;
     }
 
+    private long CommitUndo(ActionPlan undo)
+    {
+        var held = JoinSecret.Of(StateDirectory.Open(_state));
+        try
+        {
+            return new MemberCommit(held, Members).CommitUndo(undo.Change!(held.Topology));
+        }
+        catch (AgentException e)
+        {
+            throw new AgentException($"The action has cost clients their service, and was not undone: {e.Message}", e);
+        }
+    }
+
     /// <summary>Every agent is asked, whatever the others say.</summary>
-    private async Task CommandAsync(ActionPlan action, ActionWatch watch)
+    private async Task CommandAsync(OperationRequest request, ActionPlan action, ActionWatch watch)
     {
         var results = action.Nodes.Select(node => (Node: node, Result: Members.Ask(node, action.Command!))).ToList();
         Terminal.Lines(results.SelectMany(one => one.Result?.Findings ?? [], (one, finding) => $"{one.Node}: {finding}"));
         if (results.FindAll(one => one.Result?.Ok != true) is [_, ..] failed)
             throw new AgentException(string.Join(' ', failed.Select(one => $"{one.Node}: {one.Result?.Error ?? "no answer in time."}")));
+        NextStep.Print(request);
         if (Waits)
             await watch.FollowAsync(action, revision: 0);
     }

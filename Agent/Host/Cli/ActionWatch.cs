@@ -34,6 +34,12 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
     /// <value>Commits a later step of the action, and returns the number of its revision.</value>
     public required Func<ActionPlan, Task<long>> Commit { get; init; }
 
+    /// <value>The same for an undo, which needs neither a plan nor every member.</value>
+    public required Func<ActionPlan, long> CommitUndo { get; init; }
+
+    /// <inheritdoc cref="ActionPlan.Shortfall"/>
+    public Sentence? Shortfall { get; private set; }
+
     public TimeSpan Elapsed => time.GetElapsedTime(_began);
 
     /// <param name="revision">The one that the action has made; 0: none.</param>
@@ -71,9 +77,16 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
     {
         foreach (var finding in step.Findings(end))
             Terminal.Note($"{finding}");
+        Shortfall = step.Shortfall(end);
     }
 
-    public async Task BeginAsync(ActionPlan step, bool isUndo) => _revision = await Commit(step);
+    public async Task BeginAsync(ActionPlan step, bool isUndo)
+    {
+        if (step.Command is { } move)
+            ControlClient.Ask(state, new ControlRequest(move.Verb, move.Group, move.Target));
+        else
+            _revision = isUndo ? CommitUndo(step) : await Commit(step);
+    }
 
     /// <exception cref="AgentException">A group does not stop here, or does not serve on the node that got it.</exception>
     public async Task StandbyAsync()
@@ -151,6 +164,7 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         Failure = now => IsBehind(now) ? null : step.Failure(now),
         WaitsFor = now => IsBehind(now) ? (Sentence)$"{node} has not applied the revision yet" : step.WaitsFor(now),
         Afterwards = (now, hasFailed) => step.Afterwards(now, hasFailed) is { } next ? OnceApplied(next) : null,
+        Undo = now => step.Undo(now) is { } undo ? OnceApplied(undo) : null,
     };
 
     private bool IsBehind(ClusterStatus now) => now.Nodes.Any(one => one.Name == node && one.Report?.RevisionNumber < _revision);

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -45,6 +46,15 @@ internal sealed record ActionPlan(string Subject)
     /// <value>What follows a success (false) or a <see cref="Failure"/> (true); null: nothing.</value>
     public Func<ClusterStatus, bool, ActionPlan?> Afterwards { get; init; } = static (_, _) => null;
 
+    /// <value>Asked with <see cref="Findings"/>: the state that was reached instead of the purpose; null: that is met.</value>
+    public Func<ClusterStatus, Sentence?> Shortfall { get; init; } = static _ => null;
+
+    /// <value>Asked when the action fails or runs out of time: what returns the service that it has cost; null: it has cost none.</value>
+    public Func<ClusterStatus, ActionPlan?> Undo { get; init; } = static _ => null;
+
+    /// <value>What the action relies on to take over, if it has an <see cref="Undo"/>.</value>
+    public Reserves? Reserves { get; init; }
+
     /// <value>Why the action is accepted but cannot reach its goal until something else changes.</value>
     public Sentence? Obstacle { get; init; }
 
@@ -68,6 +78,19 @@ internal sealed record ActionPlan(string Subject)
         if (Failure(now) is { } failure)
             return new ActionStep.Failed(failure);
         return WaitsFor(now) is { } wait ? new ActionStep.Waiting(wait) : new ActionStep.Done();
+    }
+
+    /// <summary>For an action that drains real servers and moves no group. It fails if their service loses its other servers.</summary>
+    public ActionPlan Draining(IReadOnlyList<ServiceServer> servers, Reserves reserves)
+    {
+        var loss = new ServiceLoss(reserves, node: null);
+        return this with
+        {
+            Reserves = reserves,
+            WaitsFor = now => loss.Current(now) ?? WaitsFor(now),
+            Failure = now => loss.Lasting(now) ?? Failure(now),
+            Undo = now => loss.Current(now) is null ? null : ServiceReturn.OfServers(Subject, [.. servers.Select(one => one.Name)]),
+        };
     }
 
     public ActionPlan Following(Relocation relocation) => this with

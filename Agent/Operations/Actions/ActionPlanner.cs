@@ -17,6 +17,12 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private readonly ClusterView _view = ClusterView.Of(status);
 
+    /// <value>From the start of an action that another portal has begun.</value>
+    public Reserves? Reserves { get; init; }
+
+    /// <value>The groups that such an action has taken off its node.</value>
+    public IReadOnlyList<string> Leaving { get; init; } = [];
+
     public static string? CoordinatorOf(ClusterView view) =>
         view.Reports.FirstOrDefault(r => r.Membership is { ViewInstalled: true, Quorate: true } m && m.Coordinator == r.Node)?.Node;
 
@@ -41,7 +47,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     public Answer<ActionPlan> Plan() => request.Kind switch
     {
-        OperationKind.OutOfService => ForNode(node => new OutOfServicePlanner(_view, node).Plan()),
+        OperationKind.OutOfService => ForNode(node => new OutOfServicePlanner(_view, node, Reserves, Leaving).Plan()),
         OperationKind.InService => ForNode(node => new InServicePlanner(_view, node).Plan()),
         OperationKind.Standby => ForNode(Standby),
         OperationKind.Online when HeldByObserver() is { } holder => Answers.Not<ActionPlan>(Codes.Conflict,
@@ -116,6 +122,14 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         Withdrawal = Withdrawals.OfStandby(status, node, isStandby: false),
         Note = ServiceEdits.RecordOf(status.Topology, node) is null ? null
             : (Sentence)$"{node} is out of service, which online does not end. Use in-service.",
+        Shortfall = now => LastingStandby(now.Topology.Nodes.FirstOrDefault(one => one.Name == node)),
+    };
+
+    private static Sentence? LastingStandby(Node? node) => node switch
+    {
+        { OutOfService: not null } => (Sentence)$"{node.Name} is still out of service. To return it, use in-service.",
+        { Standby: true } => $"{node.Name} stays in standby, because the topology says so. Set its standby to false there.",
+        _ => null,
     };
 
     private static Sentence? Unconfirmed(ClusterStatus now, string node, bool isStandby) =>
@@ -138,9 +152,13 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         if (Coordinator() is not { } coordinator)
             return NoCoordinator();
         return Answers.Ok(request.Target is null
-            ? MovePlanner.Release(_view, _view.Group(group)!, coordinator)
+            ? MovePlanner.Release(_view, _view.Group(group)!, coordinator) with { Shortfall = _ => Unmoved(_view.Group(group)!) }
             : MovePlanner.Move(_view, _view.Group(group)!, request.Target, coordinator));
     }
+
+    private Sentence? Unmoved(GroupView group) => request.Kind == OperationKind.Move && group.PinnedTo is null
+        ? (Sentence)$"Nothing has moved. Without a node, move only releases a pin, and {group.Name} has none. Name a node."
+        : null;
 
     private Answer<ActionPlan> Restart(string group)
     {
@@ -180,7 +198,13 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         ? Missing("/realServer", $"Specify a real server as address:port.")
         : ForService(service => Answers.Ok(plan(service.Name, server)));
 
-    private static ActionPlan Drain(string service, string server) => new($"{service}/{server}")
+    private ActionPlan Drain(string service, string server)
+    {
+        var drained = ServiceServer.All(status.Topology).Where(one => one.Name == $"{service}/{server}").ToList();
+        return UntilDrained(service, server).Draining(drained, Reserves ?? Reserves.Of(_view, drained));
+    }
+
+    private static ActionPlan UntilDrained(string service, string server) => new($"{service}/{server}")
     {
         Why = $"{service}/{server} is drained",
         Change = topology => ServiceEdits.Drain(topology, $"{service}/{server}"),

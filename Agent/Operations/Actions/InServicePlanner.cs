@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Actions;
 
@@ -15,9 +16,11 @@ internal sealed class InServicePlanner(ClusterView before, string node)
             Why = $"{node} is back in service",
             Change = topology => ServiceEdits.Return(topology, node),
             Withdrawal = Withdrawal,
-            WaitsFor = now => WaitsForNode(ClusterView.Of(now)) ?? relocation.WaitsFor(now) ?? WaitsForCopies(ClusterView.Of(now)),
+            WaitsFor = now => WaitsForNode(ClusterView.Of(now)) ?? relocation.WaitsFor(now) ?? WaitsForCopies(ClusterView.Of(now))
+                ?? WaitsForConditions(ClusterView.Of(now)),
             Failure = now => relocation.Failure(now) ?? HeldCopy(ClusterView.Of(now)),
             Findings = now => relocation.Findings(now).Concat(LeftAsItWas(ClusterView.Of(now))),
+            Shortfall = now => Shortfall(ClusterView.Of(now)),
             ThroughWithin = relocation.Within,
         };
     }
@@ -35,6 +38,30 @@ internal sealed class InServicePlanner(ClusterView before, string node)
             return $"{node} is not reporting";
         return ActionPlanner.Unapplied(view.Status) ?? ServiceServer.On(view.Status.Topology, node)
             .Select(one => DrainProgress.UntilUsed(view, one)).FirstOrDefault(wait => wait is not null);
+    }
+
+    /// <summary>A patch may have left a service stopped that only a condition checks. A leader's condition passes on one node only.</summary>
+    private Sentence? WaitsForConditions(ClusterView view)
+    {
+        if (IsInStandby(view) || view.ReportOf(node) is not { Membership.Maintenance: false } report)
+            return null;
+        if (view.Groups.SelectMany(group => group.Unfit).Any(one => one.Node == node && one.Reason == ExclusionReason.Standby))
+            return $"{node} has not confirmed it yet";
+        var failing = report.Conditions.FirstOrDefault(condition => condition.RulesOut && IsDeclared(view, condition));
+        return failing is null ? null : (Sentence)$"the condition {failing.Name} fails on {node}: {Sentence.Reported(failing.Detail)}";
+    }
+
+    private static bool IsDeclared(ClusterView view, ConditionReport reported) => view.Group(reported.Group) is { IsWanted: true } group
+        && GroupConditions.Of(group.Declared).Any(condition => condition.Name == reported.Name && condition.Leader != true);
+
+    private Sentence? Shortfall(ClusterView view)
+    {
+        if (IsInStandby(view))
+            return $"{node} stays in standby, because out-of-service did not set that.";
+        return (from one in view.Groups
+                from unfit in one.Unfit
+                where one.IsWanted && unfit.Node == node
+                select (Sentence)$"{node} is back, but cannot take over {one.Name}: {Exclusions.Describe(unfit)}.").FirstOrDefault();
     }
 
     /// <summary>Without this standby, taking the next node out could stop all commits.</summary>
@@ -64,10 +91,7 @@ internal sealed class InServicePlanner(ClusterView before, string node)
 
     private IEnumerable<Sentence> LeftAsItWas(ClusterView view)
     {
-        var topology = view.Status.Topology;
-        if (IsInStandby(view))
-            yield return $"{node} stays in standby, because out-of-service did not set that.";
-        foreach (var drained in ServiceServer.On(topology, node).Where(one => one.Server.Drain))
+        foreach (var drained in ServiceServer.On(view.Status.Topology, node).Where(one => one.Server.Drain))
             yield return $"{drained.Name} stays drained, because out-of-service did not drain it.";
     }
 }

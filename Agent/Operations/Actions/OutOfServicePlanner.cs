@@ -9,12 +9,20 @@ namespace ClusterPortal.Agent.Operations.Actions;
 /// <summary>
 /// Plans out-of-service: a drain of the node's real servers, and its standby. The action succeeds only if the node can then be switched
 /// off. The drain comes first, because a standby stops the node's clones, and a move may break the connections that a director serves
-/// itself.
+/// itself. If clients lose their service meanwhile, the node returns.
 /// </summary>
-internal sealed class OutOfServicePlanner(ClusterView before, string node)
+/// <param name="earlier">From the action's start, if this plans a later part of it.</param>
+/// <param name="left">The groups that have left the node since then.</param>
+internal sealed class OutOfServicePlanner(ClusterView before, string node, Reserves? earlier, IReadOnlyList<string> left)
 {
     private readonly IReadOnlyList<ServiceServer> _servers = ServiceServer.On(before.Status.Topology, node);
     private readonly IReadOnlyList<string> _groups = [.. ActionPlanner.BusyOn(before, node)];
+
+    private Reserves Reserves => field ??= earlier ?? Reserves.Of(before, _servers);
+
+    private ServiceLoss Loss => field ??= new(Reserves, node);
+
+    private IReadOnlyList<string> Moved => [.. _groups.Union(left, StringComparer.Ordinal)];
 
     private TimeSpan LongestDrain =>
         TimeSpan.FromSeconds(_servers.Select(one => Drains.SecondsFor(one.Service)).DefaultIfEmpty().Max());
@@ -22,7 +30,7 @@ internal sealed class OutOfServicePlanner(ClusterView before, string node)
     public ActionPlan Plan()
     {
         var first = _servers.Count > 0 && _groups.Count > 0 ? DrainFirst() : Leave();
-        return first with { Obstacle = WhyItMustStayOn(before) };
+        return first with { Obstacle = WhyItMustStayOn(before), Reserves = Reserves };
     }
 
     private ActionPlan DrainFirst() => new(node)
@@ -31,28 +39,36 @@ internal sealed class OutOfServicePlanner(ClusterView before, string node)
         Change = topology => ServiceEdits.DrainNode(topology, node),
         WholeChange = topology => ServiceEdits.TakeOut(topology, node),
         Withdrawal = Withdrawal,
-        WaitsFor = WaitsForDrain,
-        Failure = now => WaitsForDrain(now) is null ? LostSuccessor(ClusterView.Of(now)) : null,
+        WaitsFor = now => Loss.Current(now) ?? WaitsForDrain(now),
+        Failure = now => Loss.Lasting(now) ?? FailureOfDrain(now),
+        Undo = now => Loss.Current(now) is null ? null : ServiceReturn.OfNode(ClusterView.Of(now), node, Moved),
         ThroughWithin = LongestDrain + ActionPlan.UsuallyThroughWithin,
-        Afterwards = (now, hasFailed) => hasFailed ? null : new OutOfServicePlanner(ClusterView.Of(now), node).Leave(),
+        Afterwards = (now, hasFailed) => hasFailed ? null : new OutOfServicePlanner(ClusterView.Of(now), node, Reserves, left).Leave(),
     };
+
+    private Sentence? FailureOfDrain(ClusterStatus now) =>
+        (Loss.Current(now) ?? WaitsForDrain(now)) is null ? LostSuccessor(ClusterView.Of(now)) : null;
 
     private ActionPlan Leave()
     {
-        var relocation = new Relocation(before, _groups) { Leaving = node };
+        var relocation = new Relocation(before, Moved) { Leaving = node };
         return new(node)
         {
             Why = $"{node} is out of service",
             Change = topology => ServiceEdits.TakeOut(topology, node),
             Withdrawal = now => Withdrawal(now) ?? EndedStandby(now),
             WaitsFor = WaitsFor,
-            Failure = now => relocation.Failure(now) ?? (WaitsFor(now) is null ? Refusal(ClusterView.Of(now)) : null),
+            Failure = now => relocation.Failure(now) ?? Loss.Lasting(now) ?? (WaitsFor(now) is null ? Refusal(ClusterView.Of(now)) : null),
+            Undo = now => IsUnserved(now) ? ServiceReturn.OfNode(ClusterView.Of(now), node, Moved) : null,
             Findings = now => relocation.Findings(now).Append((Sentence)$"{node} can be switched off."),
             Stopped = relocation.Stopped,
             ThroughWithin = LongestDrain + relocation.Within,
         };
 
-        Sentence? WaitsFor(ClusterStatus now) => WaitsForDrain(now) ?? WaitsForStops(ClusterView.Of(now)) ?? relocation.WaitsFor(now);
+        Sentence? WaitsFor(ClusterStatus now) =>
+            Loss.Current(now) ?? WaitsForDrain(now) ?? WaitsForStops(ClusterView.Of(now)) ?? relocation.WaitsFor(now);
+
+        bool IsUnserved(ClusterStatus now) => (Loss.Current(now) ?? relocation.Failure(now) ?? relocation.WaitsFor(now)) is not null;
     }
 
     private Sentence? WaitsForDrain(ClusterStatus now)
@@ -97,10 +113,19 @@ internal sealed class OutOfServicePlanner(ClusterView before, string node)
             return null;
         if (view.ReportOf(node)?.Membership is not { Quorate: true, Partition.Count: > 1 } membership)
             return null;
-        var left = membership.Votes - topology.Nodes.Where(one => one.Name == node).Sum(one => one.Votes);
-        return left < membership.VotesNeeded
-            ? (Sentence)$"The vote of {node} is needed: the other nodes have {left} of the {membership.VotesNeeded} votes for quorum."
-            : null;
+        var members = topology.Nodes.Where(one => membership.Partition.Contains(one.Name, StringComparer.Ordinal)).ToList();
+        var remaining = membership.Votes - members.Where(one => one.Name == node).Sum(one => one.Votes);
+        var needed = membership.VotesNeeded;
+        if (remaining < needed)
+            return $"The vote of {node} is needed: the other nodes have {remaining} of the {needed} votes for quorum.";
+
+        // Whoever has taken these out was told that they can be switched off, and may do so at any moment.
+        var taken = members.FindAll(one => one is { OutOfService: not null, Votes: > 0 } && one.Name != node);
+        var certain = remaining - taken.Sum(one => one.Votes);
+        if (certain >= needed || remaining == membership.Votes)
+            return null;
+        var names = string.Join(", ", taken.Select(one => one.Name));
+        return $"The vote of {node} is needed while {names} is out of service: the others have {certain} of the {needed} votes for quorum.";
     }
 
     /// <summary>A drain takes minutes, in which the node that the plan has named for a group may fail.</summary>

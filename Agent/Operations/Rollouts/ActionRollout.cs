@@ -16,8 +16,10 @@ internal sealed class ActionRollout(IActionHost host)
     public async Task<(ActionStep Result, ClusterStatus End)> FollowAsync(ActionPlan step)
     {
         var (result, end) = await WatchAsync(step);
-        if (result is ActionStep.Failed && step.Afterwards(end, true) is { } undo)
-            await host.BeginAsync(undo, isUndo: true);
+        if (FailureOf(result) is { } reason && step.Undo(end) is { } undo)
+            return await UndoAsync(undo, reason);
+        if (result is ActionStep.Failed && step.Afterwards(end, true) is { } tidying)
+            await host.BeginAsync(tidying, isUndo: true);
         if (result is not ActionStep.Done)
             return (result, end);
 
@@ -26,6 +28,27 @@ internal sealed class ActionRollout(IActionHost host)
             return (result, end);
         await host.BeginAsync(next, isUndo: false);
         return await FollowAsync(next);
+    }
+
+    /// <summary>Null: the step has not failed. After the operator's own limit, it goes on unwatched.</summary>
+    private Sentence? FailureOf(ActionStep result) => result switch
+    {
+        ActionStep.Failed failed => failed.Reason,
+        ActionStep.TimedOut late when Limit is null => $"After {late.After.TotalSeconds:0} s, {late.For}.",
+        _ => null,
+    };
+
+    private async Task<(ActionStep Result, ClusterStatus End)> UndoAsync(ActionPlan undo, Sentence reason)
+    {
+        await host.BeginAsync(undo with { Why = $"The action is undone. {reason}" }, isUndo: true);
+        var (result, end) = await new ActionRollout(host).FollowAsync(undo);
+        Sentence state = result switch
+        {
+            ActionStep.Done => $"{undo.Subject} is back in service, and clients are served again. Do not switch it off.",
+            ActionStep.Withdrawn => $"{undo.Subject} is back in service. See status.",
+            _ => $"{undo.Subject} is back in service, but clients are not served yet. See status.",
+        };
+        return (new ActionStep.Failed($"The action is undone. {reason} {state}"), end);
     }
 
     private async Task<(ActionStep Result, ClusterStatus End)> WatchAsync(ActionPlan step)

@@ -10,13 +10,22 @@ internal abstract class MemberHost(RolloutStart start) : IRolloutHost
     private readonly ClusterStatus _before = start.ReadStatus();
     private ClusterTopology? _topology;
     private string? _topologyHash;
+    private RevisionStanding? _standing;
+    private string? _standingHash;
 
     public IReadOnlySet<string> Released =>
         field ??= ClusterView.Of(_before).Reports.Select(report => report.Node).ToHashSet(StringComparer.Ordinal);
 
     protected abstract RevisionEnvelope Held { get; }
 
-    public Task<RevisionStanding> StandingAsync() => Task.FromResult(StandingOf(Held));
+    public Task<RevisionStanding> StandingAsync()
+    {
+        var held = Held;
+        if (_standing is null || _standingHash != held.Hash)
+            _standing = StandingOf(held);
+        _standingHash = held.Hash;
+        return Task.FromResult(_standing);
+    }
 
     public ClusterView Look()
     {
@@ -35,8 +44,7 @@ internal abstract class MemberHost(RolloutStart start) : IRolloutHost
     public Task<CommandResult> UndoAsync()
     {
         var held = Held;
-        var isNewest = held.Hash == start.Hash;
-        return Task.FromResult(isNewest ? Commit(held, CanonicalJson.ReadStored(start.Previous)) : new(Ok: false, "It is not the newest."));
+        return Task.FromResult(start.Undo(held) is { } undone ? Commit(held, undone) : new(Ok: false, "It is not the newest."));
     }
 
     public abstract Task AnnounceUndoAsync(RolloutProgress progress);
@@ -58,6 +66,10 @@ internal abstract class MemberHost(RolloutStart start) : IRolloutHost
         if (held.Number < start.Revision)
             return new RevisionStanding.Awaited();
         var isUndo = held.PreviousHash == start.Hash && held.Document == CanonicalJson.Write(CanonicalJson.ReadStored(start.Previous));
-        return isUndo ? new RevisionStanding.Undone(held.Number) : new RevisionStanding.Replaced(held.Number);
+        if (isUndo)
+            return new RevisionStanding.Undone(held.Number);
+        if (start.Undo(held) is not { } undone)
+            return new RevisionStanding.Replaced(held.Number);
+        return CanonicalJson.Write(undone) == held.Document ? new RevisionStanding.Undone(held.Number) : new RevisionStanding.Followed();
     }
 }

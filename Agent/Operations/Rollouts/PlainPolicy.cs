@@ -8,13 +8,21 @@ namespace ClusterPortal.Agent.Operations.Rollouts;
 /// <summary>All nodes have the revision at once, and only a service that ends unannounced undoes it.</summary>
 internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
 {
-    /// <summary>A member that has hung or restarted causes a failover of its own, for which the change is not to blame.</summary>
+    /// <summary>
+    /// A member that has hung or restarted causes a failover of its own, and a later revision has a rollout of its own to undo it. The
+    /// change is not to blame for either.
+    /// </summary>
     private static readonly TimeSpan SettlingAfterAbsence = TimeSpan.FromSeconds(20);
+
+    /// <summary>A member that misses a question or two has not been away.</summary>
+    private static readonly TimeSpan ShortAbsence = TimeSpan.FromSeconds(5);
 
     private readonly ClusterView _before = ClusterView.Of(start.ReadStatus());
     private ServiceWatch? _watch;
     private ServiceWatch? _recovery;
     private bool _followsAbsence;
+    private long _newest = start.Revision;
+    private DateTimeOffset? _goneSince;
     private DateTimeOffset _watchesSince;
     private DateTimeOffset? _missesSince;
 
@@ -22,6 +30,7 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
 
     public RolloutStep Next(ClusterView view, IReadOnlySet<string> released, DateTimeOffset now)
     {
+        NoteDisturbance(view, released, now);
         if (_watch is null)
         {
             _watch = new ServiceWatch(_before, start.ReadPlan(), start.Revision);
@@ -34,8 +43,9 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
         var step = result switch
         {
             ServiceResult.Confirmed => new RolloutStep.Keep(RolloutPhase.Confirmed),
+            ServiceResult.Unknown when _watch.SilentIn(view).Count == 0 => new RolloutStep.Keep(RolloutPhase.Unconfirmed),
             ServiceResult.Unknown => AwaitSilentMembers(view, released, now),
-            ServiceResult.Lost when !isSettling => AfterLoss(view.Status.Topology, reasons),
+            ServiceResult.Lost when !isSettling => AfterLoss(view, reasons),
             _ => new RolloutStep.Watch([], Finding: null),
         };
         return step with { Reasons = reasons };
@@ -59,6 +69,16 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
         };
     }
 
+    private void NoteDisturbance(ClusterView view, IReadOnlySet<string> released, DateTimeOffset now)
+    {
+        var isAnyGone = view.Status.Nodes.Any(node => released.Contains(node.Name) && !view.IsReporting(node.Name));
+        var hasReturned = !isAnyGone && now - _goneSince > ShortAbsence;
+        _goneSince = isAnyGone ? _goneSince ?? now : null;
+        if (hasReturned || view.Status.Cluster.Revision > _newest)
+            JudgeAnew();
+        _newest = Math.Max(_newest, view.Status.Cluster.Revision);
+    }
+
     private RolloutStep AwaitSilentMembers(ClusterView view, IReadOnlySet<string> released, DateTimeOffset now)
     {
         var since = _missesSince ?? now;
@@ -70,8 +90,9 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
     }
 
     /// <summary>A removed node cannot be called back, and a second change of the voters must wait for the first.</summary>
-    private RolloutStep AfterLoss(ClusterTopology changed, List<string> reasons)
+    private RolloutStep AfterLoss(ClusterView view, List<string> reasons)
     {
+        var changed = start.Changed is null ? view.Status.Topology : CanonicalJson.ReadStored(start.Changed);
         var previous = _before.Status.Topology;
         if (VoterSet.Differs(previous, changed) || previous.Nodes.Count != changed.Nodes.Count)
             return new RolloutStep.Keep(RolloutPhase.Irreversible);

@@ -8,6 +8,9 @@ internal abstract record RevisionStanding
 
     internal sealed record Newest : RevisionStanding;
 
+    /// <summary>A later revision still contains its change, which can be taken out of that.</summary>
+    internal sealed record Followed : RevisionStanding;
+
     /// <summary>Its last stage has passed.</summary>
     internal sealed record InForce : RevisionStanding;
 

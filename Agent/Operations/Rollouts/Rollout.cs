@@ -73,8 +73,8 @@ internal sealed class Rollout(IRolloutPolicy policy, IRolloutHost host, RolloutP
         var standing = await host.StandingAsync();
         await (standing switch
         {
-            RevisionStanding.Newest when isCommitting => EnterAsync(RolloutPhase.Watching),
-            RevisionStanding.Newest => JudgeAsync(),
+            RevisionStanding.Newest or RevisionStanding.Followed when isCommitting => EnterAsync(RolloutPhase.Watching),
+            RevisionStanding.Newest or RevisionStanding.Followed => JudgeAsync(),
             RevisionStanding.InForce => EnterAsync(RolloutPhase.Confirmed),
             RevisionStanding.Awaited when !HasWaitedTooLong => Task.CompletedTask,
             _ => EnterAsync(RolloutPhase.Unconfirmed),

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -10,14 +11,31 @@ namespace ClusterPortal.Agent.Operations.Rollouts;
 /// <param name="Plan">What the operator has accepted.</param>
 internal sealed record RolloutStart(long Revision, string Hash, string Previous, string Status, string Plan)
 {
-    public static RolloutStart Of(RevisionEnvelope next, ClusterTopology previous, ClusterStatus before, TopologyPlan plan) => new(
-        next.Number,
-        next.Hash,
-        CanonicalJson.Write(previous),
-        JsonSerializer.Serialize(before, ContractJson.Default.ClusterStatus),
-        JsonSerializer.Serialize(plan, ContractJson.Default.TopologyPlan));
+    /// <value>The revision's own topology. Null: 0.6.0 has started the rollout, which then ends at a later edit.</value>
+    public string? Changed { get; init; }
+
+    /// <param name="action">The action of which the revision is a step, if any. An undo takes back its earlier steps too.</param>
+    public static RolloutStart Of(
+        RevisionEnvelope next, ClusterTopology previous, ClusterStatus before, TopologyPlan plan, OperationRequest? action)
+    {
+        var restored = action is { Kind: OperationKind.OutOfService, Node: { } node } ? ServiceEdits.Return(previous, node) : previous;
+        var status = JsonSerializer.Serialize(before, ContractJson.Default.ClusterStatus);
+        var accepted = JsonSerializer.Serialize(plan, ContractJson.Default.TopologyPlan);
+        return new(next.Number, next.Hash, CanonicalJson.Write(restored), status, accepted) { Changed = next.Document };
+    }
 
     public ClusterStatus ReadStatus() => JsonSerializer.Deserialize(Status, ContractJson.Default.ClusterStatus)!;
 
     public TopologyPlan ReadPlan() => JsonSerializer.Deserialize(Plan, ContractJson.Default.TopologyPlan)!;
+
+    /// <summary>The newest topology without this change, and with all later edits of other fields. Null: that is no valid one.</summary>
+    public ClusterTopology? Undo(RevisionEnvelope newest)
+    {
+        if (newest.Hash == Hash)
+            return CanonicalJson.ReadStored(Previous);
+        if (Changed is null || newest.Number <= Revision)
+            return null;
+        var merged = CanonicalJson.Parse(JsonMerge.Join(Changed, Previous, newest.Document)).Topology;
+        return merged is null || TopologyRules.Forbid(TopologyRules.Check(merged)) ? null : merged;
+    }
 }

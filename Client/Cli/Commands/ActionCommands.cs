@@ -28,9 +28,9 @@ internal static class ActionCommands
                 : await session.Portal.PostAsync($"{cluster}/actions/{kind}", body);
             if (started is null)
                 return;
-            await Operations.FollowAsync(session, cluster, started);
             if (session.Printer.IsTable)
                 NextStep.Print(verb.RequestOf(session.Args));
+            await Operations.FollowAsync(session, cluster, started);
         });
     }
 

@@ -45,7 +45,10 @@ internal static class Operations
         var summary = $"{operation.Kind} {operation.Subject}: {Wording.Of(operation.State)}";
         if (operation.StoppedGroups is [_, ..] stopped)
             summary += $", but {string.Join(", ", stopped)} {(stopped.Count == 1 ? "stays" : "stay")} stopped";
-        session.Printer.Print(json, () => [.. operation.Findings, operation.EndedAt is null ? $"{summary} ({operation.Id})" : summary]);
+        if (operation is { State: OperationState.Done, Shortfall: { } shortfall })
+            summary = $"{operation.Kind} {operation.Subject}: {shortfall}";
+        var findings = operation.Findings.Where(finding => finding != operation.Shortfall);
+        session.Printer.Print(json, () => [.. findings, operation.EndedAt is null ? $"{summary} ({operation.Id})" : summary]);
         var isWanted = operation.State == OperationState.Done || (isCancelled && operation.State != OperationState.Failed);
         if (operation.EndedAt is not null && !isWanted)
             throw new CliException(ExitCode.Failed, operation.Error ?? summary + ".");

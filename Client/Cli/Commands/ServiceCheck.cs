@@ -23,7 +23,7 @@ internal sealed class ServiceCheck(Session session, string cluster, ClusterStatu
         var (result, reasons) = await AwaitAsync(watch);
         foreach (var warning in result == ServiceResult.Confirmed ? watch.Warnings : [])
             Terminal.Note("warning: " + warning);
-        var loss = $"{Confirmation.Line(result)} To undo the change: clusterportal rollback{session.ClusterSuffix}";
+        var loss = $"{Confirmation.Line(result)} To undo the change: clusterportal rollback {revision - 1}{session.ClusterSuffix}";
         if (result != ServiceResult.Lost)
             Terminal.Progress(Confirmation.Line(result));
         else if (session.Approval.IsStrict)

@@ -3,7 +3,10 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Verbs;
 
-/// <summary>These actions last until another command ends them, so each names that command.</summary>
+/// <summary>
+/// These actions last until another command ends them, so each names that command. It does so before it waits, because the wait may
+/// fail or be interrupted, and its last line is for the result.
+/// </summary>
 internal static class NextStep
 {
     public static void Print(OperationRequest done)

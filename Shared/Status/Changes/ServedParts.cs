@@ -38,7 +38,7 @@ internal sealed class ServedParts
     }));
 
     /// <summary>By the names that a plan's impacts have, which outlast the renaming of a group.</summary>
-    private static IEnumerable<(string, string)> PartsOf(IEnumerable<Resource> resources) => resources
+    public static IEnumerable<(string, string)> PartsOf(IEnumerable<Resource> resources) => resources
         .Where(resource => resource is not DirectorResource && !GroupConditions.IsStoredScript(resource))
         .Select(resource => resource is IpResource vip ? (ImpactKind.Vip, vip.Address) : (ImpactKind.Resource, resource.Name));
 }

@@ -19,7 +19,7 @@ public sealed class ActionInputTests(PortalFixture portal) : PlayedCluster(porta
     public async Task Release_is_an_action_and_a_move_without_a_node_still_releases()
     {
         Assert.Equal("release vip: done", (await User.OkAsync("release", "vip")).Split('\n')[^2]);
-        Assert.Equal("move vip: done", (await User.OkAsync("move", "vip")).Split('\n')[^2]);
+        Assert.StartsWith("move vip: Nothing has moved.", (await User.OkAsync("move", "vip")).Split('\n')[^2]);
     }
 
     [Fact]

@@ -53,9 +53,21 @@ internal sealed partial class ChangeRun
         ulong seed, Mutant mutant, TextWriter? log = null, bool isBasic = false, ExemptionCounts? exemptions = null, bool onNode = false)
     {
         var run = new ChangeRun(seed, mutant, log, isBasic, exemptions ?? new()) { IsOnNode = onNode };
+        return Failure(seed, run, run.Play, log);
+    }
+
+    /// <summary>The same for a run that only patches. Odd seeds have no portal.</summary>
+    public static string? FailureOfPatch(ulong seed, TextWriter? log, ExemptionCounts exemptions)
+    {
+        var run = new ChangeRun(seed, Mutant.None, log, isBasic: false, exemptions) { IsOnNode = seed % 2 == 1 };
+        return Failure(seed, run, (Action)run.Boot + run.Patch, log);
+    }
+
+    private static string? Failure(ulong seed, ChangeRun run, Action play, TextWriter? log)
+    {
         try
         {
-            run.Play();
+            play();
             return null;
         }
         catch (Exception broken)
@@ -86,12 +98,17 @@ internal sealed partial class ChangeRun
             _portal.Record(node, said);
     }
 
-    private void Play()
+    private void Boot()
     {
         _cluster.PowerOnAll();
         foreach (var machine in _cluster.Machines)
             _portal.Checks?.Follow(machine, machine.Topology);
         Settle();
+    }
+
+    private void Play()
+    {
+        Boot();
         for (var step = 0; step < Steps; step++)
         {
             _good.Add(_portal.Topology);
@@ -109,6 +126,8 @@ internal sealed partial class ChangeRun
 
         if (!IsOnNode)
             Overlap();
+        if (_edits.UsesAllFields)
+            Patch();
     }
 
     /// <summary>

@@ -45,31 +45,12 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Suite", "extended")]
-    public void No_change_causes_an_outage_that_was_not_announced()
-    {
-        var asked = Environment.GetEnvironmentVariable("CHANGE_SEEDS")?.Split("..")
-            .Select(n => int.Parse(n, CultureInfo.InvariantCulture)).ToList();
-        var (first, last) = asked is null ? (Few + 1, Seeds) : (asked[0], asked[^1]);
-        using var log = first == last ? new StringWriter(CultureInfo.InvariantCulture) : null;
-        using var results = Environment.GetEnvironmentVariable("CHANGE_RESULTS") is { } path
-            ? TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }) : null;
+    public void No_change_causes_an_outage_that_was_not_announced() =>
+        PlaySeeds(Few + 1, Seeds, (seed, log) => ChangeRun.Failure(seed, Mutant.None, log, exemptions: _exemptions));
 
-        var failures = Enumerable.Range(first, last - first + 1).AsParallel().AsOrdered()
-            .WithDegreeOfParallelism(asked is null ? 1 : Environment.ProcessorCount)
-            .Select(Play).OfType<string>().ToList();
-
-        output.WriteLine(log?.ToString() ?? $"{last - first + 1} seeds, {failures.Count} failed");
-        output.WriteLine($"{_exemptions}");
-        results?.WriteLine($"{_exemptions}");
-        Assert.True(failures.Count == 0, $"{failures.Count} seeds fail:\n{string.Join('\n', failures.Take(40))}");
-
-        string? Play(int seed)
-        {
-            var failure = ChangeRun.Failure((ulong)seed, Mutant.None, log, exemptions: _exemptions);
-            results?.WriteLine(failure ?? $"# seed {seed} passes");
-            return failure;
-        }
-    }
+    [Fact]
+    public void Service_returns_after_a_failed_action_if_its_former_owner_can_serve() =>
+        PlaySeeds(1, 3 * Few, (seed, log) => ChangeRun.FailureOfPatch(seed, log, _exemptions));
 
     [Theory]
     [InlineData(3794)] // a rollback restarts a group and removes a dependency on it
@@ -99,5 +80,31 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
 
         output.WriteLine(caught ?? "");
         Assert.NotNull(caught);
+    }
+
+    private void PlaySeeds(int usualFirst, int usualLast, Func<ulong, TextWriter?, string?> failureOf)
+    {
+        var asked = Environment.GetEnvironmentVariable("CHANGE_SEEDS")?.Split("..")
+            .Select(n => int.Parse(n, CultureInfo.InvariantCulture)).ToList();
+        var (first, last) = asked is null ? (usualFirst, usualLast) : (asked[0], asked[^1]);
+        using var log = first == last ? new StringWriter(CultureInfo.InvariantCulture) : null;
+        using var results = Environment.GetEnvironmentVariable("CHANGE_RESULTS") is { } path
+            ? TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }) : null;
+
+        var failures = Enumerable.Range(first, last - first + 1).AsParallel().AsOrdered()
+            .WithDegreeOfParallelism(asked is null ? 1 : Environment.ProcessorCount)
+            .Select(Play).OfType<string>().ToList();
+
+        output.WriteLine(log?.ToString() ?? $"{last - first + 1} seeds, {failures.Count} failed");
+        output.WriteLine($"{_exemptions}");
+        results?.WriteLine($"{_exemptions}");
+        Assert.True(failures.Count == 0, $"{failures.Count} seeds fail:\n{string.Join('\n', failures.Take(40))}");
+
+        string? Play(int seed)
+        {
+            var failure = failureOf((ulong)seed, log);
+            results?.WriteLine(failure ?? $"# seed {seed} passes");
+            return failure;
+        }
     }
 }

@@ -88,8 +88,8 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
     {
         var answers = Answers(service.Address!);
         var usesFallback = service.Fallback is not null && !cluster.Machines.Any(m => m.Powered && answers(m) && Forwards(m, false));
-        var known = new (ClusterTopology? Topology, bool Forwards)[cluster.Machines.Count];
-        return !SimulatedTable.Forwards(topology, service, reachesServers: true, orFallback: true) ? null
+        var known = new (ClusterTopology? Topology, object? Dead, bool Forwards)[cluster.Machines.Count];
+        return !SimulatedTable.Forwards(topology, service, reaches: _ => true, orFallback: true) ? null
             : new(cluster, ImpactKind.Service, service.Name, KeyOf(service), IsServedBy)
             {
                 Group = topology.Groups.FirstOrDefault(g => g.Resources.Any(r => (r as IpResource)?.Address == service.Address))
@@ -99,12 +99,12 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
             };
 
         bool Forwards(Machine machine, bool orFallback) =>
-            SimulatedTable.Forwards(machine.Topology, service, checks?.ReachesServers(machine.Name) != false, orFallback);
+            SimulatedTable.Forwards(machine.Topology, service, SimulatedTable.ReachOf(machine.Name, checks), orFallback);
 
         bool IsServedBy(Machine machine)
         {
-            if (!ReferenceEquals(known[machine.Index].Topology, machine.Topology))
-                known[machine.Index] = (machine.Topology, Forwards(machine, usesFallback));
+            if (!ReferenceEquals(known[machine.Index].Topology, machine.Topology) || known[machine.Index].Dead != checks?.DeadServers)
+                known[machine.Index] = (machine.Topology, checks?.DeadServers, Forwards(machine, usesFallback));
             return known[machine.Index].Forwards && answers(machine);
         }
     }

@@ -37,6 +37,23 @@ public sealed class InterruptedActionTests
         });
     }
 
+    [Fact]
+    public void The_next_portal_returns_a_node_whose_group_has_left_it_and_starts_nowhere()
+    {
+        var steps = 0;
+        new Site().TakeOutInVain(atStep: () => steps++);
+
+        Assert.All(Enumerable.Range(1, steps).Take(12), chosen =>
+        {
+            var passed = 0;
+            new Site().TakeOutInVain(atStep: () =>
+            {
+                if (++passed == chosen)
+                    throw new OperationCanceledException();
+            });
+        });
+    }
+
     private sealed class Site
     {
         private static readonly OperationRequest Move = new(OperationKind.Move, Group: "web", Target: "n1");
@@ -68,7 +85,7 @@ public sealed class InterruptedActionTests
             Cluster.Troubles.FailStart("n1", "app", startFails);
             _portal.Driver.AtStep = atStep;
 
-            var error = FollowWithAnyPortal();
+            var error = FollowWithAnyPortal(Move);
             Cluster.Run(TimeSpan.FromSeconds(20));
 
             Assert.StartsWith(startFails ? "web failed to start on n1" : "done", error ?? "done", StringComparison.Ordinal);
@@ -76,11 +93,23 @@ public sealed class InterruptedActionTests
             Assert.Null(ClusterView.Of(_portal.Status()).Group("web")!.PinnedTo);
         }
 
-        private string? FollowWithAnyPortal()
+        public void TakeOutInVain(Action atStep)
         {
-            var context = StoredJson.Write(ActionOrigin.Of(Move, _portal.Status()));
-            var plan = _portal.Prepare(Move)!;
-            var operation = _portal.Add(Move.Kind, plan.Subject, Move);
+            Cluster.Troubles.FailStart("n1", "app", fails: true);
+            Cluster.Troubles.FailStart("n3", "app", fails: true);
+            _portal.Driver.AtStep = atStep;
+
+            Assert.NotNull(FollowWithAnyPortal(new(OperationKind.OutOfService, "n2")));
+            Cluster.Run(TimeSpan.FromSeconds(20));
+
+            Assert.Equal(["n2"], Cluster.Owners("web"));
+        }
+
+        private string? FollowWithAnyPortal(OperationRequest request)
+        {
+            var context = StoredJson.Write(ActionOrigin.Of(request, _portal.Status()));
+            var plan = _portal.Prepare(request)!;
+            var operation = _portal.Add(request.Kind, plan.Subject, request);
             try
             {
                 return _portal.Act(plan);

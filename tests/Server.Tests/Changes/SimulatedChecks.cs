@@ -30,8 +30,21 @@ internal sealed class SimulatedChecks(Cluster cluster, string faulty, StandingFa
     private readonly Dictionary<string, (List<ConditionReport> Conditions, List<PingReport> Pings)> _results = new(StringComparer.Ordinal);
     private readonly bool _failsChecks = fault == StandingFault.HealthChecks && !HasCheckOn(cluster.Topology);
     private HashSet<string>? _failing;
+    private TimeSpan _connectedUntil;
+
+    /// <value>The addresses of the real servers that have died. A new set replaces it, so that a client notices.</value>
+    public IReadOnlySet<string> DeadServers { get; private set; } = new HashSet<string>(StringComparer.Ordinal);
+
+    /// <value>A drained real server still has a connection.</value>
+    public bool HasConnections => cluster.Elapsed < _connectedUntil;
 
     public bool ReachesServers(string node) => !_failsChecks || node != faulty;
+
+    public bool Reaches(string node, RealServer server) => ReachesServers(node) && !DeadServers.Contains(server.Address);
+
+    public void Kill(string address) => DeadServers = DeadServers.Append(address).ToHashSet(StringComparer.Ordinal);
+
+    public void KeepConnections(TimeSpan time) => _connectedUntil = cluster.Elapsed + time;
 
     /// <summary>A check of the type on would hide the standing fault, so that no plan could know what its end does.</summary>
     public bool WouldHideFault(ClusterTopology draft) => _failsChecks && HasCheckOn(draft);

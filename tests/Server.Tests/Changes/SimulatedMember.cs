@@ -24,14 +24,17 @@ internal sealed class SimulatedMember(RolloutStart start, Cluster cluster, Simul
 
     /// <summary>Commits the draft, and drives its rollout until the condition holds.</summary>
     public static RolloutProgress RollOut(
-        Cluster cluster, SimulatedPortal portal, ClusterTopology draft, TopologyPlan plan, Func<RolloutProgress, bool> until)
+        Cluster cluster, SimulatedPortal portal, ClusterTopology draft, TopologyPlan plan, Func<RolloutProgress, bool> until) =>
+        portal.Driver.Drive(Commit(cluster, portal, draft, plan, action: null), until, () => cluster.Run(Rollout.LookEvery));
+
+    /// <returns>Makes the rollout, as each process that drives it does.</returns>
+    public static Func<Rollout> Commit(
+        Cluster cluster, SimulatedPortal portal, ClusterTopology draft, TopologyPlan plan, OperationRequest? action)
     {
-        var start = RolloutStart.Of(Envelope(portal.Revisions.Count + 1, draft), portal.Topology, portal.StatusOnNode(), plan);
+        var start = RolloutStart.Of(Envelope(portal.Revisions.Count + 1, draft), portal.Topology, portal.StatusOnNode(), plan, action);
         var member = new SimulatedMember(start, cluster, portal);
         portal.Apply(draft);
-        return portal.Driver.Drive(Resume, until, () => cluster.Run(Rollout.LookEvery));
-
-        Rollout Resume() => new(new PlainPolicy(start), member, StoredJson.Read<RolloutProgress>(member._stored), portal.Driver.Now);
+        return () => new(new PlainPolicy(start), member, StoredJson.Read<RolloutProgress>(member._stored), portal.Driver.Now);
     }
 
     public override Task AnnounceUndoAsync(RolloutProgress progress) => Task.CompletedTask;

@@ -40,7 +40,7 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         foreach (var machine in cluster.Machines.Where(machine => machine.Healthy))
         {
             var report = machine.Agent!.Report() with { At = now };
-            report = SimulatedTable.AddTo(Checks?.AddTo(report) ?? report, machine.Topology, Checks?.ReachesServers(machine.Name) != false);
+            report = SimulatedTable.AddTo(Checks?.AddTo(report) ?? report, machine.Topology, Checks);
             _nodes[machine.Name] = new() { Name = machine.Name, Enrolled = true, Connected = true, ReportedAt = now, Report = report };
         }
 

@@ -92,6 +92,36 @@ public sealed class OutOfServiceTests
     }
 
     [Fact]
+    public void The_votes_of_nodes_that_are_already_out_do_not_count()
+    {
+        var plan = Plan(OperationKind.OutOfService, "lb2", Status(ServiceEdits.TakeOut(Topology, "web2")));
+
+        Assert.Equal("The vote of lb2 is needed while web2 is out of service: the others have 2 of the 3 votes for quorum.",
+            plan.Obstacle?.ToString());
+    }
+
+    [Fact]
+    public void A_node_is_returned_if_its_successor_stays_lost_but_not_if_a_later_edit_takes_that_away()
+    {
+        var unserved = Topology with { VirtualServices = [] };
+        var plan = Plan(OperationKind.OutOfService, "lb1", WithSuccessor(Pictures.Healthy(unserved, "lb1"), "possible"));
+        var left = plan.Change!(unserved);
+        var lost = Stranded(left, ExclusionReason.NotMember);
+
+        Assert.IsType<ActionStep.Waiting>(plan.Next(lost));
+        Assert.Equal("vip runs nowhere, because lb2 is not a member of the cluster now.",
+            plan.Failure(lost with { At = lost.At + ServiceLoss.Grace })?.ToString());
+        Assert.Equal(CanonicalJson.Write(unserved), CanonicalJson.Write(plan.Undo(lost)!.Change!(left)));
+        Assert.Null(plan.Undo(Stranded(ServiceEdits.TakeOut(left, "lb2"), ExclusionReason.Standby)));
+
+        static ClusterStatus Stranded(ClusterTopology topology, string reason) => Pictures.Healthy(topology, "lb1").With("lb1", report =>
+        {
+            CandidateReport[] candidates = [new("lb1", "ruled-out", 0, ExclusionReason.Standby), new("lb2", "ruled-out", 0, reason)];
+            return report with { Groups = [], Addresses = [], Placement = [new() { Group = "vip", Candidates = candidates }] };
+        });
+    }
+
+    [Fact]
     public void The_return_is_over_when_the_server_gets_connections()
     {
         var plan = Plan(OperationKind.InService, "lb1", Status(Drained, weight: 0));

@@ -70,6 +70,22 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
     });
 
     [RootFact]
+    public Task Out_of_service_onto_a_broken_standby_fails_and_returns_the_node() => shared.TellAsync(output, async cluster =>
+    {
+        cluster.Job.Break(2);
+        var failed = await cluster.EndedAsync((await cluster.BeginAsync(OperationKind.OutOfService, new { node = "a" })).Id);
+        cluster.Job.Repair(2);
+
+        Assert.Matches("^The action is undone. job failed to start on b.*a is back in service, and clients are served", failed.Error);
+        Assert.True(cluster.Job.Runs(1));
+        await cluster.UntilAsync(s => s.Topology.Nodes[0] is { Standby: false, OutOfService: null } && s.Alerts.Silences.Count == 0,
+            "a is in service, and no longer silenced");
+        await cluster.DoAsync(OperationKind.Cleanup, new { group = "job", node = "b" });
+        await cluster.DoAsync(OperationKind.Move, new { group = "vip", target = "a" });
+        await cluster.DoAsync(OperationKind.Move, new { group = "job", target = "a" });
+    });
+
+    [RootFact]
     public Task What_would_stop_is_announced_and_refused_on_request() => shared.TellAsync(output, async cluster =>
     {
         await cluster.DoAsync(OperationKind.Standby, new { node = "b" });

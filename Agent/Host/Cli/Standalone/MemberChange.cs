@@ -95,7 +95,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         var next = commit.Sign(draft);
         var before = ClusterView.Of(status);
         var rollout = new ServiceWatch(before, plan, next.Number).IsNeeded ? Rollout : null;
-        rollout?.Start(RolloutStart.Of(next, held.Topology, status, plan));
+        rollout?.Start(RolloutStart.Of(next, held.Topology, status, plan, Action));
 
         var (stored, late) = commit.Commit(next, draft);
         Report([$"Revision {next.Number} is on {string.Join(", ", stored)}. status shows the result, and rollback undoes it."]);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Daemon.Changes;
+using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
@@ -18,6 +19,8 @@ namespace ClusterPortal.Agent.Host.Cli.Standalone;
 /// <param name="isStrict">A loss that cannot be undone fails the command too.</param>
 internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool isStrict, TimeProvider time) : IDisposable
 {
+    private const string ActionFailed = "The action has failed. Do not switch its machine off.";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Long enough for a restart of the local agent, and for it to fetch a revision.</summary>
@@ -39,7 +42,11 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         _request = _request with { Target = start.Hash };
         var json = JsonSerializer.Serialize(start, RolloutJson.Default.RolloutStart);
         var starting = _request with { Step = RolloutDriver.StartStep, Command = json };
-        if (!TryAsk(starting))
+        if (TryAsk(starting))
+        {
+            RolloutDeputy.Appoint(Members.ThroughAgent(state.Path), state.ReadIdentity()!.Node, start, json);
+        }
+        else
         {
             // An agent before 0.6.0 runs no rollouts.
             _ownDriver = new RolloutDriver(state, () => JoinSecret.Of(state).Revision, time, NullLogger.Instance) { IsStored = false };
@@ -98,7 +105,7 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         {
             throw new CliException(ExitCode.Failed, RolloutWords.Loss(revision, _progress))
             {
-                Details = ["What happened:", .. reasons, "To keep such a change, apply it with --no-wait."],
+                Details = ["What happened:", .. reasons, IsStepOfAction ? ActionFailed : "To keep such a change, apply it with --no-wait."],
             };
         }
 
@@ -110,7 +117,7 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         string[] unknown = [Confirmation.Line(ServiceResult.Unknown), .. problems];
         if (_progress.IsOver || _ownDriver is not null)
             return unknown;
-        return [.. unknown, "If all members answer within a minute and a service has ended, the agent still rolls the change back."];
+        return [.. unknown, "If a service turns out to have ended within a minute, the agent still rolls the change back."];
     }
 
     private string[] Lasting(string harm)

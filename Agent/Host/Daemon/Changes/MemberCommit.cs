@@ -94,6 +94,17 @@ internal sealed class MemberCommit
         return ([.. staying.Select(member => member.Name).Except(late, StringComparer.Ordinal)], late);
     }
 
+    /// <summary>An undo ends an outage, so it waits for no absent member.</summary>
+    /// <returns>The number of its revision.</returns>
+    public long CommitUndo(ClusterTopology topology)
+    {
+        if (Obstacle(topology, without: null) is { } obstacle)
+            throw new AgentException(obstacle);
+        var next = Sign(topology);
+        Commit(next, topology);
+        return next.Number;
+    }
+
     private static bool Has(ClusterTopology topology, string node) => topology.Nodes.Any(one => one.Name == node);
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.State.Events;
@@ -54,6 +55,21 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
         }
     }
 
+    /// <summary>Makes this node the <see cref="RolloutDeputy"/> of another one's rollout, or tells a deputy the progress.</summary>
+    public CommandResult AnswerMember(AgentCommand command, string self)
+    {
+        if (command is not { Rollout: { } json, Peers: [var driver] })
+        {
+            var answer = Answer(new ControlRequest(Verb, Target: command.Target));
+            return answer.Ok ? new CommandResult(Ok: true, Findings: [answer.Text!]) : new CommandResult(Ok: false, answer.Error);
+        }
+
+        var start = JsonSerializer.Deserialize(json, RolloutJson.Default.RolloutStart)!;
+        var deputy = new RolloutDeputy(Members.ThroughAgent(state.Path), driver, self, time);
+        new Thread(() => StandBy(deputy, start)) { Name = "rollout", IsBackground = true }.Start();
+        return new CommandResult(Ok: true);
+    }
+
     public void Dispose() => _isDisposed = true;
 
     [LoggerMessage(LogLevel.Warning, "revision {Revision}: {Outcome} {Reasons}")]
@@ -73,6 +89,21 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
         if (progress == RolloutProgress.Initial)
             Store(start, progress);
         new Thread(() => DriveSafely(start, run)) { Name = "rollout", IsBackground = true }.Start();
+    }
+
+    private void StandBy(RolloutDeputy deputy, RolloutStart start)
+    {
+        try
+        {
+            if (deputy.AwaitTurn(start.Hash, () => _isDisposed) is not { IsOver: false } progress)
+                return;
+            lock (_lock)
+                Begin(start, progress);
+        }
+        catch (Exception e)
+        {
+            LogFailed(log, start.Revision, e);
+        }
     }
 
     /// <summary>An error in the diagnosis must not end the agent, which holds the VIPs.</summary>

@@ -34,13 +34,8 @@ internal sealed class RolloutMember(RolloutStart start, StateDirectory state, Fu
         }
     }
 
-    protected override CommandResult Commit(RevisionEnvelope replaced, ClusterTopology topology) => Try(() =>
-    {
-        var commit = new MemberCommit(JoinSecret.Of(state).With(replaced), _members);
-        if (commit.Obstacle(topology, without: null) is { } obstacle)
-            throw new AgentException(obstacle);
-        commit.Commit(commit.Sign(topology), topology);
-    });
+    protected override CommandResult Commit(RevisionEnvelope replaced, ClusterTopology topology) =>
+        Try(() => new MemberCommit(JoinSecret.Of(state).With(replaced), _members).CommitUndo(topology));
 
     public override Task AnnounceUndoAsync(RolloutProgress progress)
     {

@@ -50,7 +50,7 @@ internal sealed class CommandTable(
         new(Members.HeldVerb, Member: members.Held),
         new(Members.StoreVerb, Member: members.Store),
         new(Members.AskVerb, Socket: call => members.Ask(call.Request, call.AsMember)),
-        new(RolloutDriver.Verb, Socket: call => rollouts.Answer(call.Request)),
+        new(RolloutDriver.Verb, Socket: call => rollouts.Answer(call.Request), Member: c => new(rollouts.AnswerMember(c, node))),
         new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
         new(CutOverStep.Verb, Portal: cutOver.StepFromPortalAsync, Socket: call => control.CutOver(call.Command),
