@@ -41,19 +41,31 @@ public sealed class InterruptedRolloutTests
     }
 
     [Theory]
-    [InlineData(true, 3)]
-    [InlineData(true, 8)]
-    [InlineData(true, 40)]
-    [InlineData(false, 3)]
-    [InlineData(false, 40)]
-    public void A_member_that_stalls_during_the_commit_does_not_change_the_result(bool isHarmful, int seconds)
+    [InlineData(true, "n2", 3)]
+    [InlineData(true, "n2", 8)]
+    [InlineData(true, "n3", 40)]
+    [InlineData(false, "n2", 3)]
+    [InlineData(false, "n3", 40)]
+    public void A_member_that_stalls_during_the_commit_does_not_change_the_result(bool isHarmful, string member, int seconds)
     {
         var site = new Site(isHarmful);
-        var agent = site.Cluster["n2"].Agent!;
-        site.Cluster.Scheduler.After(TimeSpan.Zero, agent.Pause);
-        site.Cluster.Scheduler.After(TimeSpan.FromSeconds(seconds), agent.Resume);
+        site.Stall(member, seconds);
 
         site.Play(atStep: () => { });
+    }
+
+    [Fact]
+    public void A_change_that_leaves_a_group_only_a_hung_member_is_undone_without_waiting_for_that()
+    {
+        var site = new Site(isHarmful: false);
+        site.Stall("n2", seconds: 40);
+        var began = site.Cluster.Elapsed;
+
+        site.Apply(until: progress => progress.Phase == RolloutPhase.Recovering);
+        site.Cluster.Run(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(["n1"], site.Cluster.Owners("mail"));
+        Assert.InRange((site.Cluster.Elapsed - began).TotalSeconds, 0, 39);
     }
 
     private sealed class Site
@@ -87,23 +99,37 @@ public sealed class InterruptedRolloutTests
 
         public bool IsStaged { get; init; }
 
-        private RolloutProgress Apply(ClusterTopology draft)
+        private ClusterTopology Draft => First with
         {
-            var plan = new TopologyPlan([], TopologyDiff.Compute(First, draft)) { Impacts = _revisions.Plan(draft, action: null).Impacts };
-            return SimulatedMember.RollOut(Cluster, _revisions, draft, plan, until: progress => progress.IsOver);
+            Groups =
+            [
+                Web with { Resources = [_isHarmful ? App.With("fault", "fails") : App.With("port", "81")] },
+                Mail with { PreferredOnly = true, Preferences = [new("n2", 100)] },
+            ],
+        };
+
+        public void Stall(string member, int seconds)
+        {
+            var agent = Cluster[member].Agent!;
+            Cluster.Scheduler.After(TimeSpan.Zero, agent.Pause);
+            Cluster.Scheduler.After(TimeSpan.FromSeconds(seconds), agent.Resume);
+        }
+
+        public RolloutProgress Apply(Func<RolloutProgress, bool> until)
+        {
+            var plan = new TopologyPlan([], TopologyDiff.Compute(First, Draft)) { Impacts = _revisions.Plan(Draft, action: null).Impacts };
+            return SimulatedMember.RollOut(Cluster, _revisions, Draft, plan, until);
         }
 
         public void Play(Action atStep)
         {
             Assert.Equal(["n1"], Cluster.Owners("mail"));
-            var restarted = Web with { Resources = [_isHarmful ? App.With("fault", "fails") : App.With("port", "81")] };
-            var draft = First with { Groups = [restarted, Mail with { PreferredOnly = true, Preferences = [new("n2", 100)] }] };
 
             _revisions.Driver.AtStep = atStep;
             if (IsStaged)
-                Assert.Equal(_isHarmful, _revisions.RollOut(draft) is not null);
+                Assert.Equal(_isHarmful, _revisions.RollOut(Draft) is not null);
             else
-                Assert.Equal(_isHarmful ? RolloutPhase.Recovered : RolloutPhase.Confirmed, Apply(draft).Phase);
+                Assert.Equal(_isHarmful ? RolloutPhase.Recovered : RolloutPhase.Confirmed, Apply(progress => progress.IsOver).Phase);
             Cluster.Run(TimeSpan.FromSeconds(3));
 
             Assert.Equal(_isHarmful ? 3 : 2, _revisions.Revisions.Count);

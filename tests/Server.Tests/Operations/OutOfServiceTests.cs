@@ -192,7 +192,7 @@ public sealed class OutOfServiceTests
         {
             var directing = report.Serving().Directing(topology.VirtualServices[0]);
             DestinationReport own = new() { Remote = Own, Forward = "Route", Weight = weight, ActiveConnections = open };
-            var row = directing.Table.Services[0] with { Destinations = [own] };
+            var row = directing.Table.Services[0] with { Destinations = [own, own with { Remote = "192.0.2.21:80", Weight = 1 }] };
             return directing with { Table = directing.Table with { Services = [row] } };
         });
 
