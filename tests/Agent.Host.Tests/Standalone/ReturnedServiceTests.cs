@@ -136,12 +136,12 @@ public sealed class ReturnedServiceTests : IDisposable
     }
 
     private void InBackground(int host, string command) => Pair.Run(host,
-        $"({string.Join(' ', AgentProgram.Command)} {command} --state-dir {Pair.StateOf(host)}; echo \"exit $?\") "
+        $"(set +e; {string.Join(' ', AgentProgram.Command)} {command} --state-dir {Pair.StateOf(host)}; echo \"exit $?\") "
         + $">{Pair.PathOf("output")} 2>&1 </dev/null &");
 
     private void AssertFails()
     {
-        Pair.Until(() => Output.Contains("\nexit "), "the command does not end");
+        Wait.Until(() => Output.Contains("\nexit "), () => $"the command does not end: {Output}\n{Pair.Logs()}");
         Assert.True(Output.EndsWith("\nexit 1\n", StringComparison.Ordinal), Output);
     }
 }
