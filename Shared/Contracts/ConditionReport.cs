@@ -17,6 +17,11 @@ public sealed record ConditionReport
     public const string ServedKind = "served";
 
     /// <summary>
+    /// The kind and name of the mark on a director that reaches no real server of a group, while another does. It remains the last resort.
+    /// </summary>
+    public const string ServersKind = "real-servers";
+
+    /// <summary>
     /// The kind and name of the mark on a node that cannot announce or attach a group's VIPs, or open its probe port. That node remains
     /// the last resort. Without <see cref="RulesOut"/> it is on probation: it has failed earlier, and may be tried again.
     /// </summary>
@@ -31,7 +36,7 @@ public sealed record ConditionReport
     /// <value>The condition's name; for the kind host, the resource's.</value>
     public required string Name { get; init; }
 
-    /// <value>What is checked: script, process, systemd, interface, file, tcp, http, host, routing, served or delivery.</value>
+    /// <value>What is checked: script, process, systemd, interface, file, tcp, http, host, routing, served, real-servers or delivery.</value>
     public required string Kind { get; init; }
 
     /// <value>Whether it passes on this node.</value>

@@ -264,7 +264,7 @@ public static class ProblemCode
     /// <manual severity="warning, info" subject="real server" details="load-balancing.md#health-checks"/>
     public const string ServerDown = "server-down";
 
-    /// <summary>Real servers fail this director's checks, but pass those of a director that gets clients.</summary>
+    /// <summary>Real servers fail this director's checks, but pass those of another.</summary>
     /// <manual severity="warning" subject="node" details="load-balancing.md#health-checks"/>
     public const string ServersUnreachable = "servers-unreachable";
 

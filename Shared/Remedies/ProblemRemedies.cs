@@ -64,7 +64,8 @@ internal static class ProblemRemedies
         + $"port, set \"clientCheck\". If only the nodes are rejected, run \"cleanup {group}\".";
 
     public static Sentence PrepareServer =>
-        $"Set the server up for the VIP in a way that survives a reboot, or start its agent. It then gets clients within seconds.";
+        $"Set the server up for the VIP in a way that survives a reboot, or start its agent. It then gets clients within seconds. "
+        + $"If it does serve clients, overrule the test: set \"selfTest\" to false for that real server.";
 
     public static Sentence EqualRoutes =>
         $"Compare the output of \"ip route\" on the nodes, and correct the route that is wrong or missing.";

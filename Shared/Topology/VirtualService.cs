@@ -94,6 +94,9 @@ public sealed record RealServer
     /// <value>The service's, unless set.</value>
     public HealthCheck? Check { get; init; }
 
+    /// <value>False: its health check alone decides whether it gets clients. True unless set.</value>
+    public bool? SelfTest { get; init; }
+
     /// <value>True: weight 0 until its connections have ended or the service's drain time is over, then it leaves the table.</value>
     public bool Drain { get; init; }
 }

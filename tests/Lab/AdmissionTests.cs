@@ -22,7 +22,7 @@ public sealed class AdmissionTests : IAsyncLifetime
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
     [Theory]
-    [InlineData(ForwardingMethod.Gate, "10.77.0.", "the address is missing on lo")]
+    [InlineData(ForwardingMethod.Gate, "10.77.0.", "has that address on lo")]
     [InlineData(ForwardingMethod.Ipip, "10.77.1.", "through the tunnel")]
     public void A_server_without_its_set_up_gets_no_client_from_either_director(ForwardingMethod method, string network, string finding)
     {
@@ -55,10 +55,67 @@ public sealed class AdmissionTests : IAsyncLifetime
         topology = topology with { Groups = [group with { Resources = [.. group.Resources, gateway] }] };
         _cluster.Begin(topology, "d1", "r1");
         _cluster["d1"].Hold(gateway.Address, held: true, on: "eth1");
-        ReturnWithoutSetUp("its default gateway must be an address of the director", "d1");
+        ReturnWithoutSetUp("its answer arrived on eth0", "d1");
 
         _cluster.Start("r2").Director.Follow(topology);
         _cluster.AssertServed();
+    }
+
+    [Fact]
+    public async Task A_server_that_only_ignores_the_test_gets_clients_once_the_test_is_overruled()
+    {
+        var service = Service(ForwardingMethod.Gate, "10.77.0.");
+        _cluster.Network["r2"].Run("ip", "rule", "add", "from", Cluster.Vip, "to", "10.77.0.1", "blackhole");
+        _cluster.Begin(Cluster.Topology(service), "d1", "r1", "r2");
+        ReturnWithoutSetUp("but not a test from 10.77.0.1 to 10.77.0.50", "d1");
+
+        var overruled = service with { RealServers = [Cluster.Real(1), Cluster.Real(2) with { SelfTest = false }] };
+        _cluster["d1"].Director.Follow(Cluster.Topology(overruled));
+        _cluster.AssertServed();
+        await _cluster.AssertSelfTestAsync(ok: true, "but not a test from", "selfTest is false");
+
+        _cluster.Network["r2"].Run("ip", "route", "add", "blackhole", "10.77.0.1");
+        Wait.Until(() => ReportOf("d1") is { State: CheckState.Down, FailsSelfTest: null }, "its health check still counts");
+    }
+
+    [Fact]
+    public void The_fallback_gets_the_clients_before_a_server_that_has_failed_the_test()
+    {
+        var service = Service(ForwardingMethod.Gate, "10.77.0.") with { Fallback = new FallbackServer("10.77.0.1", 80) };
+        _cluster.Network["d1"].Serve(80);
+        _cluster.Begin(Cluster.Topology(service), "d1", "r1");
+        ReturnWithoutSetUp("has that address on lo", "d1");
+
+        var onlySecond = service with { RealServers = [Cluster.Real(1) with { Weight = 0 }, Cluster.Real(2)] };
+        _cluster["d1"].Director.Follow(Cluster.Topology(onlySecond));
+        Wait.Until(() => Weighted() is not ["10.77.0.3"], "r1 gets no more clients");
+        Assert.Equal(["10.77.0.1"], Weighted());
+        Assert.Equal(["d1"], _cluster.Client.Ask(Cluster.Vip, 80, 1));
+
+        _cluster.Start("r2").Director.Follow(Cluster.Topology(onlySecond));
+        Wait.Until(() => _cluster.Client.Ask(Cluster.Vip, 80, 1) is ["r2"], "the repaired server replaces the fallback");
+    }
+
+    /// <summary>The new agent has nothing to compare r2 with, because r1 ignores the test by then.</summary>
+    [Fact]
+    public async Task A_restarted_agent_keeps_out_a_server_that_has_failed_the_test()
+    {
+        var topology = Cluster.Topology(Service(ForwardingMethod.Gate, "10.77.0."));
+        _cluster.Begin(topology, "d1", "r1");
+        ReturnWithoutSetUp("has that address on lo", "d1");
+        await _cluster.StopAsync("d1");
+        _cluster.Network["r1"].Run("ip", "rule", "add", "from", Cluster.Vip, "to", "10.77.0.1", "blackhole");
+
+        _cluster.Start("d1").Director.Directing(DirectorRun.Group, running: true);
+        _cluster["d1"].Director.Follow(topology);
+        var marks = new HashSet<uint>();
+        Wait.Until(() =>
+        {
+            Assert.Equal(["10.77.0.3"], Weighted());
+            var tests = _cluster.Network["d1"].Kernel.Ipvs.Read().Table.Services.Select(entry => entry.Service.Key).Where(IpvsProbe.IsOwn);
+            marks.UnionWith(tests.Select(test => test.Fwmark));
+            return marks.Count > 5;
+        }, "the new agent has tested r2 more than once");
     }
 
     [Fact]
@@ -114,6 +171,9 @@ public sealed class AdmissionTests : IAsyncLifetime
         Cluster.Service(Cluster.Real(1, method, network), Cluster.Real(2, method, network)) with { Check = Check };
 
     private CheckReport ReportOf(string director) => _cluster[director].Director.Checks[1];
+
+    private List<string> Weighted() =>
+        [.. _cluster.Network["d1"].Services().Single().Destinations.Where(d => d.Weight > 0).Select(d => d.Key.Address.ToString())];
 
     private void AwaitOnlyFirstServer(params string[] directors)
     {

@@ -53,6 +53,44 @@ public sealed class KernelSetupTests : IAsyncLifetime
         Assert.Equal(["r1"], _cluster.Client.Ask(Cluster.Vip, (156 * 256) + 64, 1));
     }
 
+    [Fact]
+    public void Masquerading_over_IPv6_keeps_the_default_route_from_a_router_advertisement()
+    {
+        const string accept = "net.ipv6.conf.eth0.accept_ra";
+        Director.Run("sysctl", "-w", accept + "=1");
+        Wait.Until(() => AdvertiseRouter() && HasDefaultRoute(), "the director has learnt its default route");
+        var service = Cluster.Service(Cluster.Real(1, ForwardingMethod.Masq, "fd77:1::")) with { Address = Cluster.Vip6 };
+
+        _cluster.Start("d1").Director.Follow(Cluster.Topology(service));
+        Wait.Until(() => Setting("net.ipv6.conf.all.forwarding") == "1", "the director forwards");
+        Assert.True(HasDefaultRoute());
+
+        _cluster["d1"].Director.Follow(Cluster.Topology(service) with { VirtualServices = [] });
+        Wait.Until(() => Setting(accept) == "1" && Setting("net.ipv6.conf.all.forwarding") == "0", "both settings are restored");
+        Assert.True(HasDefaultRoute());
+
+        string Setting(string name) => Director.Run("sysctl", "-n", name).Trim();
+
+        bool HasDefaultRoute() => Director.Run("ip", "-6", "route", "show", "default").Contains("proto ra", StringComparison.Ordinal);
+    }
+
+    /// <summary>The client advertises itself as a router for 30 minutes (RFC 4861 §4.2). False: it has no link-local address yet.</summary>
+    private bool AdvertiseRouter() => _cluster.Client.Do(() =>
+    {
+        var link = _cluster.Client.Kernel.Links.List().Single(one => one.Name == "eth0").Index;
+        using var socket = new Socket(AddressFamily.InterNetworkV6, SocketType.Raw, ProtocolType.IcmpV6);
+        socket.SetSocketOption(SocketOptionLevel.IPv6, SocketOptionName.MulticastTimeToLive, 255);
+        byte[] advertisement = [134, 0, 0, 0, 64, 0, 0x07, 0x08, 0, 0, 0, 0, 0, 0, 0, 0];
+        try
+        {
+            return socket.SendTo(advertisement, new IPEndPoint(IPAddress.Parse($"ff02::1%{link}"), 0)) > 0;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    });
+
     /// <returns>What arrived.</returns>
     private static string Pass(string line, Socket from, Socket to)
     {

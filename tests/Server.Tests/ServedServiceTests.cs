@@ -74,6 +74,26 @@ public sealed class ServedServiceTests
     }
 
     [Fact]
+    public void An_owner_that_alone_reaches_no_server_is_blamed_in_place_of_the_servers()
+    {
+        var mark = new ConditionReport
+        {
+            Group = "vip",
+            Name = ConditionReport.ServersKind,
+            Kind = ConditionReport.ServersKind,
+            State = ConditionState.Failing,
+            RulesOut = true,
+        };
+        var group = Lvs.Groups[0] with { Resources = [.. Lvs.Groups[0].Resources, new DirectorResource { Name = "table" }] };
+        var status = Directing([], "192.0.2.21:80", Web2).Status.With("lb2", r => r.Directing(Http));
+        status = status.With("lb1", r => r with { Conditions = [mark] }) with { Topology = Lvs with { Groups = [group] } };
+        var problems = ClusterView.Of(status).Problems;
+        Assert.Equal([ProblemCode.ServersUnreachable, ProblemCode.ServiceDead], problems.Select(one => one.Code).Order(StringComparer.Ordinal));
+        Assert.All(problems, one => Assert.StartsWith("lb1 ", one.Message, StringComparison.Ordinal));
+        Assert.All(problems, one => Assert.StartsWith("Check the route from lb1", one.Remedy.Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Only_a_probe_gets_default_checks_that_pass_through_IPVS()
     {
         var topology = Lvs with { Groups = [Lvs.Groups[0] with { Conditions = [HealthPath(80)] }] };

@@ -53,8 +53,8 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     public bool RulesOut => State is EligibilityState.Faulted or EligibilityState.Unready;
 
     /// <summary>
-    /// The node cannot announce or attach a VIP of the group, or clients got no answer from it. That travels as the lowest weights and
-    /// not as a state, because the node remains the last resort.
+    /// The node cannot announce or attach a VIP of the group, reaches none of its real servers, or clients got no answer from it. That
+    /// travels as the lowest weights and not as a state, because the node remains the last resort.
     /// </summary>
     public bool IsLastResort => Weight <= ExhaustedWeight;
 
@@ -83,7 +83,7 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     {
         EligibilityState.Faulted => GroupConditions.Of(group).ElementAtOrDefault(Cause)?.Name,
         EligibilityState.Unready => group.Resources.ElementAtOrDefault(Cause)?.Name,
-        _ => IsSuspect ? group.DeliveredVips().FirstOrDefault()?.Name ?? ConditionReport.ServedKind : null,
+        _ => IsSuspect ? MarkIn(group) : null,
     };
 
     private static Eligibility Of(Group group, List<ConditionReport> conditions)
@@ -91,7 +91,7 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
         var weight = (int)Math.Clamp(conditions.Sum(condition => (long)condition.Weight), -MostWeight, MostWeight);
         if (conditions.Find(one => one.Kind == ConditionReport.DeliveryKind) is { } mark && conditions.Remove(mark))
             weight = !mark.RulesOut ? ProbationWeight : mark.RetriesExhausted == true ? ExhaustedWeight : -MostWeight;
-        if (conditions.RemoveAll(one => one is { RulesOut: true, Kind: ConditionReport.RoutingKind or ConditionReport.ServedKind }) > 0)
+        if (conditions.RemoveAll(MakesLastResort) > 0)
             weight = -MostWeight;
         if (conditions.Find(condition => condition is { RulesOut: true, Kind: not ConditionReport.HostKind }) is { } fault)
             return new(EligibilityState.Faulted, weight, Position(GroupConditions.Of(group).Select(c => c.Name), fault.Name));
@@ -107,6 +107,18 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
             return new(EligibilityState.Pending, weight);
         var settling = conditions.Exists(condition => condition.State == ConditionState.Settling);
         return new(settling ? EligibilityState.Settling : EligibilityState.Eligible, weight);
+    }
+
+    private static bool MakesLastResort(ConditionReport condition) =>
+        condition is { RulesOut: true, Kind: ConditionReport.RoutingKind or ConditionReport.ServedKind or ConditionReport.ServersKind };
+
+    /// <summary>Heartbeats carry only the weight of a mark, so this is the likeliest that the group can have.</summary>
+    private static string MarkIn(Group group)
+    {
+        if (group.DeliveredVips().FirstOrDefault() is { } vip)
+            return vip.Name;
+        var isOnlyDirecting = group.MoveWhenNotServed != true && group.Resources.Any(resource => resource is DirectorResource);
+        return isOnlyDirecting ? ConditionReport.ServersKind : ConditionReport.ServedKind;
     }
 
     private static bool ConcernsLink(ConditionReport condition, Group group) =>

@@ -221,7 +221,10 @@ public static class Planner
 
     /// <summary>Of a group and those that move with it, the ones for which a node can be the last resort.</summary>
     private static IEnumerable<GroupFacts> Watched(GroupFacts group, IEnumerable<GroupFacts> followers) => followers.Prepend(group)
-        .Where(one => !one.Declared.Disabled && (one.Declared.MoveWhenNotServed == true || one.Declared.DeliveredVips().Any()));
+        .Where(one => !one.Declared.Disabled && MayBeMarked(one.Declared));
+
+    private static bool MayBeMarked(Group group) =>
+        group.MoveWhenNotServed == true || group.Resources.Any(resource => resource is DirectorResource) || group.DeliveredVips().Any();
 
     private static int Score(PlacementInput input, GroupFacts group, int node) =>
         (int)group.Declared.ScoreOf(input.Nodes[node].Name, group.At(node).Eligibility.Weight)

@@ -50,7 +50,7 @@ internal sealed class AdmissionHost(IKernel kernel, IIpvs ipvs, HealthMonitor he
         if (!Forwards || (server.Check ?? declared.Service.Check).Type == CheckType.On || ServerTest.TargetOf(declared, server) is null)
             return false;
         var address = IPAddress.Parse(server.Address);
-        if (IPAddress.IsLoopback(address) || OwnAddresses().Contains(address))
+        if (server.SelfTest == false || IPAddress.IsLoopback(address) || OwnAddresses().Contains(address))
             return false;
         var isOwner = running.Contains(declared.Group.Name);
         if (server.Forwarding == ForwardingMethod.Masq)

@@ -1,12 +1,16 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Directing;
 
-/// <summary>Each service without a real server lowers an active-active director's weight, so that it yields to those with one.</summary>
+/// <summary>
+/// Lets a director without real servers yield to those with one. In an active-active group, each dead service lowers its weight. Any other
+/// group moves as a whole, so <see cref="ServerPath"/> asks only whether the director reaches any server of it.
+/// </summary>
 internal static class DeadServiceCondition
 {
     public static IEnumerable<ConditionReport> Of(IReadOnlyList<Group> groups, DeclaredServices services, HealthMonitor health) =>
@@ -23,6 +27,19 @@ internal static class DeadServiceCondition
             Weight = -dead.Count,
             Detail = Sentence.Text($"no real server of {dead[0].Service.Name} answers"),
         };
+
+    public static Dictionary<string, ServerReach> Reach(DeclaredServices services, HealthMonitor health) => services.All
+        .GroupBy(held => held.Group.Name, held => held.Service, StringComparer.Ordinal)
+        .ToDictionary(held => held.Key, held => ReachOf([.. held], health), StringComparer.Ordinal);
+
+    private static ServerReach ReachOf(List<VirtualService> services, HealthMonitor health)
+    {
+        var servers = services.SelectMany(ServerHealth.Candidates, (service, server) => (Service: service, Server: server));
+        if (servers.Any(one => health.Works(one.Service, one.Server)))
+            return ServerReach.Some;
+        var isSilent = servers.All(one => health.IsUp(one.Service, one.Server) == false && health.Answers(one.Service, one.Server) == false);
+        return isSilent && servers.Any() ? ServerReach.None : ServerReach.Undecided;
+    }
 
     private static bool IsDead(VirtualService service, HealthMonitor health) =>
         ServerHealth.Candidates(service).Select(server => health.IsUp(service, server)).DefaultIfEmpty().All(isUp => isUp == false);

@@ -17,9 +17,14 @@ public sealed record DeclaredService(VirtualService Service, IpvsServiceKey Key,
     internal IPAddress? Vip => Key.Address ?? Group.Resources.OfType<IpResource>().Select(vip => IPAddress.Parse(vip.Address))
         .FirstOrDefault(vip => vip.AddressFamily == AddressFamily.InterNetworkV6 == Key.Ipv6);
 
+    internal bool HasFallback => Fallback is not null && Service.Check.Type != CheckType.Off;
+
     internal bool IsUdp => Service is { Fwmark: null, Protocol: IpvsProtocol.Udp };
 
     internal bool MayHaveUdpFlows => !Service.OnePacket && (IsUdp || Service.Fwmark is not null);
+
+    /// <summary>One of its servers as <see cref="DirectorNotes"/> names it: <c>web 192.0.2.11:80</c>.</summary>
+    internal string PlaceOf(IpvsDestinationKey server) => $"{Service.Name} {IpvsCompiler.Endpoint(server)}";
 
     /// <summary>One of its real servers is this very node.</summary>
     public bool IsServedBy(IReadOnlySet<IPAddress> own) => Servers.Any(s => own.Contains(s.Address));

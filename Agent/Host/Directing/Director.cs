@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
@@ -86,7 +87,7 @@ public sealed partial class Director : IAsyncDisposable
             Forwards = Kind == TableKind.Kernel || _ipvs is IForwardingTable,
             OwnAddresses = () => OwnAddresses,
         };
-        _admission = new ServerAdmission(_selfTests);
+        _admission = new ServerAdmission(_selfTests, memory.Notes.Barred);
         _shaper = new ServiceShaper(_health, _transitions, _removed, _admission);
         _transfers = new ConnectionTransfers(node, kernel, () => Later(AdvanceReadiness), _log);
         _readiness = new FailbackReadiness(_health, _transfers, _shaper, Refresh, _log);
@@ -143,7 +144,6 @@ public sealed partial class Director : IAsyncDisposable
         FollowChecks();
         _readiness.Follow(Services, hasSync: Kind == TableKind.Kernel);
         _forwarding.Follow(topology, _declared, LeaseClock.Now);
-        SeeTemplateExpiry();
         Refresh();
         MatchRemovedServers();
         Look();
@@ -175,6 +175,9 @@ public sealed partial class Director : IAsyncDisposable
     /// <summary>Safe from any thread.</summary>
     internal IEnumerable<ConditionReport> DeadServices(IReadOnlyList<Group> groups) =>
         DeadServiceCondition.Of(groups, Volatile.Read(ref _declared), _health);
+
+    /// <summary>Safe from any thread.</summary>
+    internal IReadOnlyDictionary<string, ServerReach> Reach() => DeadServiceCondition.Reach(Volatile.Read(ref _declared), _health);
 
     /// <summary>Sends the connections of a group that has just stopped here to the other directors. Does not block.</summary>
     /// <returns>False: the group has no connection sync, and <paramref name="done"/> is not called.</returns>
@@ -240,8 +243,26 @@ public sealed partial class Director : IAsyncDisposable
 
     private static TimeSpan Deadtime(ClusterTopology topology) => TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs);
 
-    private void SeeTemplateExpiry() =>
+    private void KeepTemplateExpiry()
+    {
+        var isNeeded = Services.All.Any(NeedsTemplateExpiry);
+        if (isNeeded != _forwarding.ExpiresTemplates)
+        {
+            _forwarding.ExpiresTemplates = isNeeded;
+            KeepForwarding();
+        }
+
         _shaper.TemplatesExpire = _kernel.Settings.Read(ForwardingPlan.ExpireTemplates) is not (null or "0");
+    }
+
+    /// <summary>A standby that is a real server gives the others weight 0, and must not send them what the owner has sent to it.</summary>
+    private bool NeedsTemplateExpiry(DeclaredService declared)
+    {
+        if (declared.Service.Persistence is null)
+            return false;
+        var servesAsStandby = !_running.Contains(declared.Group.Name) && _forwarding.ForStandby(declared).IsServedBy(OwnAddresses);
+        return servesAsStandby || _shaper.MustMoveClients(declared, _keeper.Wanted(declared.Key));
+    }
 
     private void KeepForwarding()
     {
@@ -306,6 +327,7 @@ public sealed partial class Director : IAsyncDisposable
             _tell.Changed(declared, before, entry);
         }
 
+        KeepTemplateExpiry();
         Settle(drained);
         AdvanceReadiness();
     }
@@ -317,6 +339,7 @@ public sealed partial class Director : IAsyncDisposable
             return;
         var drained = new List<Drained>();
         _shaper.Advance(LeaseClock.Now);
+        KeepTemplateExpiry();
         var before = Services.All.ToDictionary(s => s.Key, s => _keeper.Wanted(s.Key));
         var table = new IpvsTable([.. Services.All.Select(s => Wanted(s, before[s.Key], drained))]);
         _tell.Refused(_keeper.Want(table));
@@ -382,7 +405,7 @@ public sealed partial class Director : IAsyncDisposable
         }
 
         var templatesExpired = _shaper.TemplatesExpire;
-        SeeTemplateExpiry();
+        KeepTemplateExpiry();
         if (templatesExpired != _shaper.TemplatesExpire)
             Refresh();
         var findings = _keeper.Look(key => Services.Find(key)?.Drift ?? TableDrift.Repair);

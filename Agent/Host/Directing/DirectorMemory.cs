@@ -38,6 +38,9 @@ public sealed record DirectorNotes
     /// <value>Real servers that grow to their weight, likewise.</value>
     public SortedDictionary<string, long> Returning { get; init; } = new(StringComparer.Ordinal);
 
+    /// <value>Real servers that have failed the self-test and not passed it since. Settable like <see cref="Timeouts"/>.</value>
+    public SortedSet<string> Barred { get; set; } = new(StringComparer.Ordinal);
+
     /// <value>expire_nodest_conn was on, and <see cref="MaglevTables"/> has turned it off for a moment.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ExpiryPaused { get; set; }

@@ -37,6 +37,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory, IIpv
     public ForwardingFindings Keep(ForwardingPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
+        plan = RouterAdvertisements.KeepIn(plan, kernel, Changes);
         _drift.Clear();
         _trouble.Clear();
         var there = kernel.Addresses.List().Select(Word).ToHashSet(StringComparer.Ordinal);
@@ -53,7 +54,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory, IIpv
         foreach (var device in _dormant.Union(plan.Dormant, StringComparer.Ordinal))
             Try(() => kernel.Links.SetDormant(device, plan.Dormant.Contains(device, StringComparer.Ordinal)));
         _dormant = plan.Dormant;
-        foreach (var (name, value) in plan.Settings)
+        foreach (var (name, value) in plan.Settings.OrderBy(setting => setting.Key == ForwardingPlan.Ipv6Forwarding)) // after accept_ra
             Try(() => Set(name, value));
         foreach (var name in plan.Defaults)
             Try(() => SwitchOn(name));
@@ -116,7 +117,8 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory, IIpv
 
     private void Restore(string name)
     {
-        if (!ForwardingPlan.ExpirySettings.Contains(name, StringComparer.Ordinal) || kernel.Settings.Read(name) == "1")
+        var now = kernel.Settings.Read(name); // null: its interface is gone
+        if (ForwardingPlan.ExpirySettings.Contains(name, StringComparer.Ordinal) ? now == "1" : now is not null)
             kernel.Settings.Write(name, Changes.Settings[name]);
         Changes.Settings.Remove(name);
         memory.Write();

@@ -13,13 +13,14 @@ public sealed record ForwardingPlan
 {
     public static readonly ForwardingPlan Nothing = new();
 
+    internal const string Ipv6Forwarding = "net/ipv6/conf/all/forwarding";
     internal const string ExpireConnections = "net/ipv4/vs/expire_nodest_conn";
     internal const string ExpireTemplates = "net/ipv4/vs/expire_quiescent_template";
 
     /// <summary>Without these, a flow stays with a deleted server and a persistent client with one that has weight 0.</summary>
     internal static readonly IReadOnlyList<string> ExpirySettings = [ExpireConnections, ExpireTemplates];
 
-    /// <value>Settings that are switched on once, unless the administrator has chosen otherwise.</value>
+    /// <value>Settings that are switched on once when they join this list, unless the administrator has chosen otherwise.</value>
     internal IReadOnlyList<string> Defaults { get; init; } = [];
 
     /// <value>sysctl names with slashes, and their values.</value>
@@ -89,7 +90,7 @@ public sealed record ForwardingPlan
         return new ForwardingPlan
         {
             Settings = settings,
-            Defaults = directs && services.Count > 0 ? ExpirySettings : [],
+            Defaults = directs && services.Count > 0 ? [ExpireConnections] : [],
             Silent = [.. silent],
             Tunnels = [.. tunnels],
             Dormant = [.. tunnels.Select(end => end.Device).Where(d => silent.Any(a => a.Interface == d && routed.Contains(a.Address)))],
@@ -137,7 +138,7 @@ public sealed record ForwardingPlan
     private static void Direct(DeclaredService declared, SortedDictionary<string, string> settings, Func<IPAddress, string?> interfaceFor)
     {
         if (declared.Service.RealServers.Any(r => r.Forwarding is ForwardingMethod.Masq))
-            settings[declared.Key.Ipv6 ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward"] = "1";
+            settings[declared.Key.Ipv6 ? Ipv6Forwarding : "net/ipv4/ip_forward"] = "1";
         if (declared.Director.Conntrack is { } conntrack)
             settings["net/ipv4/vs/conntrack"] = conntrack ? "1" : "0";
         if (declared.Group.IsActiveActive())

@@ -25,6 +25,9 @@ internal sealed class HostForwarding(string node, IKernel kernel, ForwardingKeep
     /// <value>Readable from any thread.</value>
     public IReadOnlyList<Sentence> Trouble => _trouble;
 
+    /// <value>Whether persistent clients must leave the servers with weight 0. The next <see cref="Keep"/> applies it.</value>
+    public bool ExpiresTemplates { get; set; }
+
     public void Follow(ClusterTopology topology, DeclaredServices services, Instant now)
     {
         _removals.Follow(_services, services, now);
@@ -50,7 +53,7 @@ internal sealed class HostForwarding(string node, IKernel kernel, ForwardingKeep
     public IReadOnlyList<Sentence> Keep()
     {
         UpdatePlan();
-        var findings = keeper.Keep(_plan);
+        var findings = keeper.Keep(ExpiresTemplates ? _plan with { Defaults = ForwardingPlan.ExpirySettings } : _plan);
         _trouble = findings.Trouble;
         return findings.Drift;
     }

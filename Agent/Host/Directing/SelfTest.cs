@@ -132,7 +132,9 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
 
         // The director keeps a server that fails this test out of the table, so the test also tries those that are out.
         var result = _test.Run(server, ServerTest.AnswerTime);
-        if (result.Outcome == ServerOutcome.Fails)
+        if (result.Outcome == ServerOutcome.Fails && server.SelfTest == false)
+            Good($"{result.Finding} It gets clients all the same, because its selfTest is false.");
+        else if (result.Outcome == ServerOutcome.Fails)
             Wrong(result.Finding);
         else if (!takesClients)
             Good(takesNone);

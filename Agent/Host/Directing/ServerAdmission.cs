@@ -10,7 +10,8 @@ namespace ClusterPortal.Agent.Host.Directing;
 /// Keeps real servers out of the table that pass their health check but do not answer for the VIP. It has a server self-tested when it
 /// is new or returns, and when its clients' handshakes hang. In doubt a server gets clients. For one thread.
 /// </summary>
-internal sealed class ServerAdmission(IAdmissionHost host)
+/// <param name="barred">The servers that have failed. That outlasts a failed health check, a drain and a restart of the agent.</param>
+internal sealed class ServerAdmission(IAdmissionHost host, ISet<string> barred)
 {
     /// <summary>Each test takes a thread.</summary>
     private const int MostRunning = 8;
@@ -24,6 +25,9 @@ internal sealed class ServerAdmission(IAdmissionHost host)
 
     private readonly Dictionary<string, Dictionary<IpvsDestinationKey, Candidate>> _services = new(StringComparer.Ordinal);
     private readonly HashSet<Candidate> _due = [];
+
+    /// <summary>The servers that have had no clients since their drain.</summary>
+    private readonly HashSet<string> _drained = new(StringComparer.Ordinal);
     private IReadOnlyList<ServerTraffic> _traffic = [];
     private int _running;
 
@@ -42,9 +46,14 @@ internal sealed class ServerAdmission(IAdmissionHost host)
         Barred,
     }
 
-    /// <summary>Forgets the services that are no longer declared.</summary>
+    /// <summary>Notes the drains, and forgets the services and servers that are no longer declared.</summary>
     public void Follow(DeclaredServices services)
     {
+        var servers = services.All
+            .SelectMany(one => one.Service.RealServers.Zip(one.Servers, (server, key) => (Place: one.PlaceOf(key), server.Drain))).ToList();
+        _drained.UnionWith(servers.Where(server => server.Drain).Select(server => server.Place));
+        _drained.IntersectWith(servers.Select(server => server.Place));
+        barred.IntersectWith(servers.Select(server => server.Place));
         foreach (var (name, candidates) in _services.Where(service => services.Find(service.Key) is null).ToList())
         {
             _due.ExceptWith(candidates.Values);
@@ -137,17 +146,26 @@ internal sealed class ServerAdmission(IAdmissionHost host)
     private void Welcome(Candidate candidate, Instant now)
     {
         candidate.IsNew = false;
+        var wasDrained = _drained.Remove(candidate.Place);
+        if (barred.Contains(candidate.Place))
+            candidate.Standing = Standing.Barred;
         if (candidate.Standing == Standing.Trusted)
             return;
         if (!host.CanTest(candidate.Declared, candidate.Server))
         {
+            barred.Remove(candidate.Place);
             candidate.Standing = Standing.Untested;
             return;
         }
 
+        // A drain is the time for reboots and changes, so the clients from before it prove nothing.
+        if (candidate.Standing == Standing.Waiting && !wasDrained && HasJustServed(candidate))
+            candidate.Standing = Standing.Untested;
         Schedule(candidate, now);
         if (candidate.Standing == Standing.Waiting)
             host.Withhold(candidate.Declared, candidate.Server, Withholding.AwaitsTest);
+        else if (candidate.Standing == Standing.Barred)
+            host.Withhold(candidate.Declared, candidate.Server, Withholding.FailedEarlier);
     }
 
     private void Forget(Candidate candidate)
@@ -157,13 +175,16 @@ internal sealed class ServerAdmission(IAdmissionHost host)
             host.Withhold(candidate.Declared, candidate.Server, reason: null);
     }
 
-    /// <summary>A test must not prolong an outage, so no server waits for one while no other has clients.</summary>
+    /// <summary>
+    /// A test must not prolong an outage, so no server waits for one while no other has clients. A server that has failed is the last
+    /// resort only of a service without a fallback.
+    /// </summary>
     private void KeepPoolFilled(IReadOnlyCollection<Candidate> candidates)
     {
         if (candidates.Any(one => one.GetsClients))
             return;
         var waiting = candidates.Where(one => one.Standing == Standing.Waiting).ToList();
-        foreach (var candidate in waiting.Count > 0 ? waiting : candidates)
+        foreach (var candidate in waiting.Count > 0 ? waiting : candidates.Where(one => !one.Declared.HasFallback))
             Admit(candidate, Standing.Untested);
     }
 
@@ -209,7 +230,7 @@ internal sealed class ServerAdmission(IAdmissionHost host)
             Pass(candidate);
         else if (result.Outcome == ServerOutcome.Fails && MayBar(candidate))
             Bar(candidate, result);
-        else if (result.Outcome == ServerOutcome.Down && candidate.Standing == Standing.Barred)
+        else if (candidate.Standing == Standing.Barred)
             Schedule(candidate, candidate.TestedAt + RetestInterval);
         else if (!candidate.GetsClients)
             Admit(candidate, Standing.Untested);
@@ -241,8 +262,11 @@ internal sealed class ServerAdmission(IAdmissionHost host)
     private bool Shows(Candidate candidate, bool completes) =>
         _traffic.Any(seen => seen.Completes == completes && candidate.Is(seen));
 
+    private bool HasJustServed(Candidate candidate) => _traffic.Any(seen => seen.HasJustCompleted && candidate.Is(seen));
+
     private void Bar(Candidate candidate, ServerResult result)
     {
+        barred.Add(candidate.Place);
         candidate.Standing = Standing.Barred;
         Schedule(candidate, candidate.TestedAt + RetestInterval);
         host.Withhold(candidate.Declared, candidate.Server, new Withholding(HasFailed: true, result.Finding));
@@ -251,6 +275,7 @@ internal sealed class ServerAdmission(IAdmissionHost host)
     private void Admit(Candidate candidate, Standing standing)
     {
         var hadClients = candidate.GetsClients;
+        barred.Remove(candidate.Place);
         candidate.Standing = standing;
         if (!hadClients)
             host.Withhold(candidate.Declared, candidate.Server, reason: null);
@@ -264,6 +289,8 @@ internal sealed class ServerAdmission(IAdmissionHost host)
         public RealServer Server { get; private set; } = server;
 
         public IpvsDestinationKey Key => key;
+
+        public string Place => Declared.PlaceOf(key);
 
         public Instant OfferedAt => now;
 

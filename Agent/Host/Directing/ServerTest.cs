@@ -67,9 +67,11 @@ internal sealed class ServerTest(IKernel kernel, IIpvs ipvs, DeclaredService dec
             return new(ServerOutcome.Untestable, $"{destination.Key.Address} serves every port. Set a port in its check to test it.");
         var name = NameOf(server);
         var vip = target.Address;
-        var result = IpvsProbe.Connect(ipvs, target, destination, SourceFor(destination, vip), wait);
+        var source = SourceFor(destination, vip);
+        var result = IpvsProbe.Connect(ipvs, target, destination, source, wait);
         var isAnswered = result.Answer == ProbeAnswer.Accepted || (result.Answer == ProbeAnswer.Refused && !MustAccept);
-        if (isAnswered && !BypassesDirector(destination, vip, result))
+        var detour = isAnswered ? DetourOf(destination, vip, result) : null;
+        if (isAnswered && detour is null)
             return new(ServerOutcome.Passes, $"{name} answers requests to {vip} after {result.Took.TotalMilliseconds:0.0} ms.");
 
         var own = new IPEndPoint(destination.Key.Address, destination.Key.Port == 0 ? target.Port : destination.Key.Port);
@@ -80,24 +82,32 @@ internal sealed class ServerTest(IKernel kernel, IIpvs ipvs, DeclaredService dec
                 $"{name} gets requests to {vip} and refuses them: its service is down, or listens on another address than {vip}.");
         }
 
-        return outcome == ServerOutcome.Down
-            ? new(outcome, $"{name} does not answer, even on its own address: it is down, or a firewall blocks it.")
-            : new(outcome, MissingSetUp(destination, vip, name));
+        if (outcome == ServerOutcome.Down)
+            return new(outcome, $"{name} does not answer, even on its own address: it is down, or a firewall blocks it.");
+        if (detour is not null)
+        {
+            return new(outcome, $"{name} answers a test from {source}, but its answer arrived on {detour}, the clients' side. "
+                + $"Check that its routes to the clients lead through this director.");
+        }
+
+        return new(outcome, Unanswered(destination, source, vip, name));
     }
 
-    private static Sentence MissingSetUp(IpvsDestination destination, IPAddress vip, string name)
+    /// <summary>The test sees only that no answer came, and its source is no client's address. So it names no cause as a fact.</summary>
+    private static Sentence Unanswered(IpvsDestination destination, IPAddress source, IPAddress vip, string name)
     {
         var hasGreChecksum = destination is { TunnelType: IpvsTunnelType.Gre, TunnelChecksum: not IpvsTunnelChecksum.None };
         var checksums = hasGreChecksum ? (Sentence)$" The kernel's gre0 takes no packets with checksums." : null;
         return destination.Forwarding switch
         {
             IpvsForwarding.Masq =>
-                (Sentence)($"{name} answers on its own address, but its answers to clients do not come back through this director: "
-                    + $"its default gateway must be an address of the director."),
+                (Sentence)($"{name} answers on its own address, but no answer to a test from {source} came back. "
+                    + $"Check that its default gateway, and any route to that address, lead through this director."),
             IpvsForwarding.Tunnel =>
-                $"{name} answers on its own address, but not for {vip} through the tunnel. Its tunnel device must be up, hold {vip} and "
-                    + $"have rp_filter 0 or 2, and its firewall must admit the tunnel.{checksums}",
-            _ => $"{name} answers on its own address, but not for {vip}: the address is missing on lo of that server.",
+                $"{name} answers on its own address, but not a test from {source} to {vip} through the tunnel. Check that its tunnel "
+                    + $"device is up, has that address and rp_filter 0 or 2, and that its firewall admits the tunnel.{checksums}",
+            _ => $"{name} answers on its own address, but not a test from {source} to {vip}. "
+                + $"Check that it has that address on lo and listens there, and that its firewall admits the test.",
         };
     }
 
@@ -138,15 +148,17 @@ internal sealed class ServerTest(IKernel kernel, IIpvs ipvs, DeclaredService dec
     /// A NAT server with another gateway may still reach the VIP through that router. Its answer then arrives from the clients' side,
     /// whereas its answers to clients never arrive.
     /// </summary>
-    private bool BypassesDirector(IpvsDestination destination, IPAddress vip, ProbeResult result)
+    /// <returns>The interface on that side; null: the answer came the right way.</returns>
+    private string? DetourOf(IpvsDestination destination, IPAddress vip, ProbeResult result)
     {
         if (destination.Forwarding != IpvsForwarding.Masq)
-            return false;
+            return null;
         var inside = kernel.Addresses.InterfaceFor(destination.Key.Address);
         if (inside is null || inside == kernel.Addresses.InterfaceFor(vip))
-            return false;
+            return null;
         var outside = SelfTest.Holder(kernel, declared)?.Interface;
-        return outside != inside && kernel.Links.List().Any(link => link.Index == result.Interface && link.Name == outside);
+        var arrival = kernel.Links.List().FirstOrDefault(link => link.Index == result.Interface)?.Name;
+        return outside != inside && arrival == outside ? outside : null;
     }
 
     private bool Answers(IPEndPoint server, TimeSpan wait)

@@ -47,22 +47,31 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
     }
 
     public bool IsLeaving(DeclaredService declared, IpvsDestinationKey key) =>
-        Server(declared, key) is { Drain: true } || HasFailed(declared, key);
+        Server(declared, key) is { Drain: true } || IsGone(declared, key);
+
+    /// <summary>
+    /// Whether a server with weight 0 has persistent clients that must go elsewhere. The kernel can only move those of all such servers,
+    /// so that is switched on no longer than needed.
+    /// </summary>
+    /// <param name="held">The service as the table has it; null: not yet.</param>
+    public bool MustMoveClients(DeclaredService declared, IpvsServiceEntry? held) =>
+        held is not null && held.Destinations.Any(d => IsLeaving(declared, d.Key) && MayHavePersistentClients(declared, d.Key));
 
     /// <param name="standbyAddresses">This node's addresses if it is a real server of the service and does not run the group.</param>
     public IpvsServiceEntry Shape(
         DeclaredService declared, IpvsServiceEntry? before, IReadOnlySet<IPAddress>? standbyAddresses, Instant now, List<Drained> drained)
     {
         if (standbyAddresses is not null)
-            declared = WithoutOwnDrain(declared, standbyAddresses);
+            declared = WithOwnServerOpen(declared, standbyAddresses);
         var entry = Admitted(declared, before, now);
         var takesOver = standbyAddresses is null && _standingBy.Remove(declared.Service.Name);
-        entry = entry with { Destinations = [.. entry.Destinations, .. Undecided(declared, entry, before)] };
+        entry = entry with { Destinations = [.. entry.Destinations, .. InDoubt(declared, entry, before)] };
         entry = Bridged(declared, entry, before);
         if (standbyAddresses is { } own)
         {
             _standingBy.Add(declared.Service.Name);
-            var servers = entry.Destinations.Where(d => d.Key != declared.Fallback);
+            var servers = entry.Destinations.Where(d => d.Key != declared.Fallback)
+                .Select(d => own.Contains(d.Key.Address) && IsLate(declared, d.Key) ? d with { Weight = 1 } : d);
             if (!StandbyKeepsOthers(declared))
             {
                 transitions.Forget(declared.Service.Name);
@@ -73,17 +82,18 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
         }
 
         entry = transitions.Shape(declared, entry, before, key => Connections(declared, key), now, drained,
-            key => !declared.Service.Quiescent && HasFailed(declared, key), takesOver);
-        return WithHashFallback(_flows.Evict(declared, entry, before, key => HasFailed(declared, key), now));
+            key => !declared.Service.Quiescent && IsGone(declared, key), takesOver);
+        return WithHashFallback(_flows.Evict(declared, entry, before, key => IsGone(declared, key), now));
     }
 
     /// <summary>
-    /// Only the owner drains a server. A standby that got the revision first would refuse the clients that the owner still sends to it.
+    /// Only the owner keeps clients from a server. With weight 0, a standby would refuse those that the owner still sends to it: the
+    /// persistent ones, and all if the standby got the revision first.
     /// </summary>
-    private static DeclaredService WithoutOwnDrain(DeclaredService declared, IReadOnlySet<IPAddress> own)
+    private static DeclaredService WithOwnServerOpen(DeclaredService declared, IReadOnlySet<IPAddress> own)
     {
-        var servers = declared.Service.RealServers
-            .Zip(declared.Servers, (server, key) => own.Contains(key.Address) ? server with { Drain = false } : server);
+        var servers = declared.Service.RealServers.Zip(declared.Servers,
+            (server, key) => own.Contains(key.Address) ? server with { Drain = false, Weight = Math.Max(1, server.Weight) } : server);
         return declared with { Service = declared.Service with { RealServers = [.. servers] } };
     }
 
@@ -125,10 +135,14 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
             || (Lingers(declared.Group.Name) && !declared.IsUdp);
     }
 
-    /// <summary>Servers with weight 0 whose check has no result yet, or whose node was just lost.</summary>
-    private IEnumerable<IpvsDestination> Undecided(DeclaredService declared, IpvsServiceEntry entry, IpvsServiceEntry? before) =>
-        (before?.Destinations ?? []).Where(d => d.Weight == 0).ExceptBy(entry.Destinations.Select(d => d.Key), d => d.Key)
-            .Where(d => declared.Servers.Contains(d.Key) && !HasFailed(declared, d.Key));
+    /// <summary>
+    /// The servers that get no new clients but keep the ones they have: their check has only begun to fail or has no result yet, or their
+    /// node was just lost.
+    /// </summary>
+    private IEnumerable<IpvsDestination> InDoubt(DeclaredService declared, IpvsServiceEntry entry, IpvsServiceEntry? before) =>
+        (before?.Destinations ?? []).ExceptBy(entry.Destinations.Select(d => d.Key), d => d.Key)
+            .Where(d => declared.Servers.Contains(d.Key) && !IsGone(declared, d.Key))
+            .Select(d => d with { Weight = 0 });
 
     /// <summary>
     /// A revision that replaces all servers would leave none until the first check of a new one has ended. Until then, the servers that
@@ -155,6 +169,27 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
             CheckType.Off => true,
             _ => health.IsUp(declared.Service, server) == false || admission.IsBarred(declared, key),
         };
+
+    /// <summary>It has failed, and its clients are given up. dh cannot wait for that, because it refuses those of a weight of 0.</summary>
+    private bool IsGone(DeclaredService declared, IpvsDestinationKey key)
+    {
+        if (!HasFailed(declared, key) || Server(declared, key) is not { } server)
+            return false;
+        var isOff = (server.Check ?? declared.Service.Check).Type == CheckType.Off;
+        return isOff || declared.Service.Scheduler == "dh" || admission.IsBarred(declared, key) || health.IsGone(declared.Service, server);
+    }
+
+    /// <summary>It has failed, but may only be slow for a moment.</summary>
+    private bool IsLate(DeclaredService declared, IpvsDestinationKey key) => HasFailed(declared, key) && !IsGone(declared, key);
+
+    /// <summary>A server that had weight 0 and no persistent client at the last reading cannot have got one since.</summary>
+    private bool MayHavePersistentClients(DeclaredService declared, IpvsDestinationKey key)
+    {
+        if (_reading?.Destinations.GetValueOrDefault((declared.Key, key)) is not { PersistentConnections: 0 })
+            return true;
+        var read = _reading.Table.Services.First(entry => entry.Service.Key == declared.Key);
+        return read.Destinations.Any(d => d.Key == key && d.Weight > 0);
+    }
 
     private RealServer? Server(DeclaredService declared, IpvsDestinationKey key) =>
         declared.Service.RealServers.Zip(declared.Servers).FirstOrDefault(p => p.Second == key).First ?? removed.Find(declared, key);

@@ -11,7 +11,7 @@ public sealed record Drained(DeclaredService Service, IpvsDestinationKey Server,
 /// <summary>
 /// Real servers on their way out and in. Who is drained, or declared no more, takes no new connections and leaves when the old ones have ended
 /// or the drain time is over; who returns begins with little and takes the service's slow start to reach its weight. Failed servers are none of
-/// this: they leave at once.
+/// this: <see cref="ServiceShaper"/> decides when they leave.
 /// </summary>
 /// <param name="notes">Since when: a restarted agent goes on where it was.</param>
 public sealed class Transitions(DirectorNotes notes)
@@ -74,7 +74,7 @@ public sealed class Transitions(DirectorNotes notes)
         var known = declared.Servers.Concat(wanted.Destinations.Select(d => d.Key)).ToHashSet();
         result.AddRange(before.Destinations.Where(d => !known.Contains(d.Key) && d.Key != declared.Fallback && Stays(d.Key)).Select(d => d with { Weight = 0 }));
         if (UnderWay)
-            Forget(declared.Service.Name, except: result.Select(d => Place(declared, d.Key)).ToHashSet(StringComparer.Ordinal));
+            Forget(declared.Service.Name, except: result.Select(d => declared.PlaceOf(d.Key)).ToHashSet(StringComparer.Ordinal));
         return SlowStart.Apply(wanted with { Destinations = result }, starting);
 
         void Add(IpvsDestination server)
@@ -88,7 +88,7 @@ public sealed class Transitions(DirectorNotes notes)
 
         bool Stays(IpvsDestinationKey server)
         {
-            var key = Place(declared, server);
+            var key = declared.PlaceOf(server);
             var since = new Instant(_leaving.TryGetValue(key, out var began) ? began : _leaving[key] = now.Ticks);
             var (count, at) = connections(server);
             var limit = TimeSpan.FromSeconds(Drains.SecondsFor(declared.Service));
@@ -101,12 +101,10 @@ public sealed class Transitions(DirectorNotes notes)
         }
     }
 
-    private static string Place(DeclaredService declared, IpvsDestinationKey server) => $"{declared.Service.Name} {IpvsCompiler.Endpoint(server)}";
-
     /// <summary>The part of the server's slow start that has passed; 1 if it has none.</summary>
     private double Progress(DeclaredService declared, IpvsDestination server, bool returns, Instant now)
     {
-        var key = Place(declared, server.Key);
+        var key = declared.PlaceOf(server.Key);
         _leaving.Remove(key); // the drain was undone
         var time = TimeSpan.FromSeconds(declared.Service.SlowStartSeconds ?? 0);
         var mayStartSlowly = server.Weight > 0 && server.Key != declared.Fallback && time > TimeSpan.Zero;

@@ -16,6 +16,7 @@ namespace ClusterPortal.Agent.Host.Health;
 internal sealed class HealthPart : IReportSource, IDisposable
 {
     private readonly PingWatch _pings;
+    private readonly ServerPathWatch _paths;
     private readonly VipVerifier? _verifier;
 
     /// <param name="report">This node's, to compare with what its peers observe.</param>
@@ -34,7 +35,11 @@ internal sealed class HealthPart : IReportSource, IDisposable
                 },
                 Membership = () => state.Board.Latest,
             };
-        Unserved = new(peers.NewClient(), report, state.Board, state.Loop.Post, state.Log<UnservedGroups>());
+        Unserved = new(peers.NewClient(), report, state.Board, state.Loop.Post, state.Log<UnservedGroups>())
+        {
+            ReachesServers = () => [.. director.Reach().Where(group => group.Value == ServerReach.Some).Select(group => group.Key)],
+        };
+        _paths = new(state.Node, peers.NewClient(), director, state.Board, state.Log<ServerPathWatch>());
         var needs = new HostNeeds(addresses => ServiceAddresses.ResolveAll(addresses, host.Kernel), () => director.Unusable)
         {
             DirectorWaitsFor = director.FailbackWaitsFor,
@@ -44,7 +49,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
         {
             Rating = resources.Rate,
             Access = resources.Obstacles,
-            Delivery = groups => vips.Delivery.Conditions(groups).Concat(director.DeadServices(groups)),
+            Delivery = groups => vips.Delivery.Conditions(groups).Concat(director.DeadServices(groups)).Concat(_paths.Conditions()),
         };
         state.Conditions.Listen(Conditions.LookNow, Conditions.LookSoon);
         Hooks = new(state.Node, state.Topology, () => Conditions.Reports, state.Events, StartedResources.FolderOf(host.Identity.AgentId));
@@ -64,6 +69,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
     {
         _pings.Follow(topology.PingGroups, topology.Quorum.PingGroup);
         _verifier?.Follow(topology);
+        _paths.Follow(topology);
         Unserved.Follow(topology);
     }
 
@@ -80,6 +86,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
     {
         _pings.Dispose();
         _verifier?.Dispose();
+        _paths.Dispose();
         Unserved.Dispose();
         Conditions.Dispose();
         Hooks.Dispose();

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -20,4 +21,7 @@ internal interface IBalancer
     Sentence? FailbackWaitsFor(string group);
 
     IEnumerable<ConditionReport> DeadServices(IReadOnlyList<Group> groups);
+
+    /// <summary>By the name of each group that has real servers. Safe from any thread.</summary>
+    IReadOnlyDictionary<string, ServerReach> Reach();
 }

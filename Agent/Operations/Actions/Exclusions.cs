@@ -16,6 +16,7 @@ internal static class Exclusions
             "failed" => $"it has failed on {node}; clear its fail count",
             "condition" => $"the condition {candidate.Condition} fails on {node}",
             "host" when candidate.Condition == ConditionReport.ServedKind => $"it was not served on {node}; repair that and run cleanup",
+            "host" when candidate.Condition == ConditionReport.ServersKind => $"{node} reaches no real server",
             "host" => $"{node} lacks something that the resource {candidate.Condition} needs",
             "no-role" or "not-preferred" => $"the topology does not allow it on {node}",
             "with" or "after" or "apart" or "followers" => $"a constraint keeps it off {node}",

@@ -14,6 +14,7 @@ internal static class GroupRules
         var deciding = view.Deciding.Select(r => r.Node).ToHashSet(StringComparer.Ordinal);
         var failing = view.Deciding.SelectMany(r => r.Conditions.Where(c => c.State == ConditionState.Failing).Select(c => (r, c)))
             .Where(found => found.c.Kind is not (ConditionReport.RoutingKind or ConditionReport.DeliveryKind))
+            .Where(found => found.c.Kind != ConditionReport.ServersKind || found.r.Checks.Count == 0) // else ServiceRules names the servers
             .ToLookup(found => found.c.Group, StringComparer.Ordinal);
         var undelivered = view.Deciding.SelectMany(r => r.Conditions.Where(c => c.Kind == ConditionReport.DeliveryKind), (r, c) => (r, c))
             .ToLookup(found => found.c.Group, StringComparer.Ordinal);

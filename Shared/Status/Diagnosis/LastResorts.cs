@@ -8,7 +8,7 @@ internal static class LastResorts
 {
     public static bool WouldBeTried(ClusterView view, GroupView group, CandidateReport candidate)
     {
-        if (candidate is { Reason: ExclusionReason.Host, Condition: ConditionReport.ServedKind })
+        if (candidate is { Reason: ExclusionReason.Host, Condition: ConditionReport.ServedKind or ConditionReport.ServersKind })
             return true;
         if (candidate.Reason != ExclusionReason.Failed || group.Declared.OnEveryMember)
             return false;

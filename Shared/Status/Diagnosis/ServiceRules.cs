@@ -22,12 +22,15 @@ internal static class ServiceRules
         .. Certificates(view),
     ];
 
-    /// <summary>A server that works for the director with the clients is not down, whatever a standby finds.</summary>
+    /// <summary>
+    /// A server that works for the director with the clients is not down, whatever a standby finds. Nor is one that works for a standby,
+    /// if the director with the clients is cut off.
+    /// </summary>
     private static IEnumerable<Finding> FailedChecks(ClusterView view)
     {
         var failed = view.Deciding.SelectMany(r => r.Checks.Where(c => c.State == CheckState.Down).Select(c => (Report: r, Check: c)))
             .GroupBy(found => found.Check.Service, StringComparer.Ordinal)
-            .Select(service => (Health: view.HealthOf(service.Key), Checks: service))
+            .Select(service => (Health: TrueHealth(view, service.Key), Checks: service))
             .SelectMany(service => service.Checks,
                 (service, found) => (State: service.Health.StateOf(found.Check.RealServer), Found: found))
             .ToLookup(one => one.State, one => one.Found);
@@ -39,6 +42,16 @@ internal static class ServiceRules
                 .Select(node => Unreachable(view, [.. node])),
         ];
     }
+
+    private static ServerHealth TrueHealth(ClusterView view, string service) =>
+        view.Services.Any(one => one.Declared.Name == service && IsCutOff(view, one))
+            ? view.HealthOn([.. view.Deciding.Select(report => report.Node)], service)
+            : view.HealthOf(service);
+
+    /// <summary>The director with the clients has found that another one reaches the real servers, unlike itself.</summary>
+    private static bool IsCutOff(ClusterView view, ServiceView service) => (service.Director?.Conditions ?? [])
+        .Where(mark => mark is { Kind: ConditionReport.ServersKind, RulesOut: true })
+        .Any(mark => IpvsCompiler.Holders(view.Status.Topology).GetValueOrDefault(service.Declared.Name)?.Name == mark.Group);
 
     private static Finding Unreachable(ClusterView view, List<(NodeReport Report, CheckReport Check)> failed)
     {
@@ -106,6 +119,9 @@ internal static class ServiceRules
         var fallback = reason == ServiceView.OnFallback ? service.Row!.Destinations.First(d => d.Fallback).Remote : null;
         (Sentence Message, Sentence Remedy) text = reason switch
         {
+            ServiceView.ChecksFail or ServiceView.OnFallback when IsCutOff(view, service) =>
+                ($"{node} has the clients of {name} but reaches none of its real servers, although another director reaches one.",
+                    ProblemRemedies.ReachServers(node)),
             ServiceView.ChecksFail =>
                 ($"All real servers of {name} fail their health check, so its clients get no answer.",
                     ProblemRemedies.StartAnyServer),

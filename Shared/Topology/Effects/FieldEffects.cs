@@ -55,7 +55,7 @@ internal static class FieldEffects
         Always:
         [
             "name", "address", "port", "forwarding", "tunnel/type", "tunnel/port", "tunnel/checksum", "upperThreshold", "lowerThreshold",
-            "check", "drain",
+            "check", "selfTest", "drain",
         ],
         Rows:
         [

@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -11,7 +12,7 @@ public sealed class ServerAdmissionTests
 {
     private const string Vip = "192.0.2.100";
 
-    private static readonly DeclaredService Web = new DeclaredServices(new ClusterTopology
+    private static readonly ClusterTopology Topology = new()
     {
         Name = "t",
         Groups = [new Group { Name = "g", Resources = [new DirectorResource { Name = "d" }] }],
@@ -26,17 +27,21 @@ public sealed class ServerAdmissionTests
                 RealServers = [.. Enumerable.Range(1, 20).Select(n => new RealServer { Name = $"web{n}", Address = $"192.0.2.{n}" })],
             },
         ],
-    }).Find("web")!;
+    };
+
+    private static readonly VirtualService Web = Topology.VirtualServices[0];
 
     private readonly PlayedServers _servers = new();
-    private readonly ServerAdmission _admission;
+    private readonly SortedSet<string> _barred = new(StringComparer.Ordinal);
+    private ServerAdmission _admission;
+    private DeclaredService _web = new DeclaredServices(Topology).Find("web")!;
     private string[] _up = [];
     private bool _wasInTable;
     private Instant _now = new(TimeSpan.TicksPerDay);
 
     public ServerAdmissionTests()
     {
-        _admission = new(_servers);
+        _admission = new(_servers, _barred);
     }
 
     [Fact]
@@ -113,11 +118,74 @@ public sealed class ServerAdmissionTests
         Assert.Equal(["web1", "web2"], Settle("web1", "web2"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_server_that_was_just_serving_clients_returns_without_waiting_for_the_test(bool lastOnesHung)
+    {
+        Settle("web1", "web2");
+        _servers.Outcomes["web2"] = ServerOutcome.Fails;
+        See(server: 2, completes: !lastOnesHung, hasJustCompleted: true);
+        Settle("web1");
+        Assert.Equal(["web1", "web2"], Offer("web1", "web2"));
+
+        See(server: 2, completes: true);
+        Assert.Equal(["web1", "web2"], Pass(seconds: 10));
+        See(server: 2, completes: false, hasJustCompleted: true);
+        Assert.Equal(["web1"], Pass(seconds: 4));
+    }
+
+    [Fact]
+    public void The_clients_from_before_a_drain_do_not_spare_a_server_the_test()
+    {
+        Settle("web1", "web2");
+        See(server: 2, completes: true);
+        Declare(Web with { RealServers = [Web.RealServers[0], Web.RealServers[1] with { Drain = true }] });
+        Settle("web1");
+        _servers.Outcomes["web2"] = ServerOutcome.Fails;
+        Declare(Web);
+        Assert.Equal(["web1"], Offer("web1", "web2"));
+        Assert.Equal(["web1"], Pass(seconds: 10));
+    }
+
+    [Fact]
+    public void A_server_that_has_failed_leaves_the_clients_to_the_fallback_until_it_passes()
+    {
+        Declare(Web with { Fallback = new FallbackServer("192.0.2.99", 80) });
+        _servers.Outcomes["web2"] = ServerOutcome.Fails;
+        Assert.Equal(["web1"], Settle("web1", "web2"));
+        Assert.Empty(Offer("web2"));
+        Assert.Empty(Pass(seconds: 10));
+        Settle();
+        Assert.Empty(Offer("web2"));
+
+        _servers.Outcomes.Clear();
+        Assert.Equal(["web2"], Pass(seconds: 4));
+        Assert.Empty(_barred);
+    }
+
+    [Fact]
+    public void A_restarted_agent_keeps_a_failed_server_out_although_its_next_test_says_nothing()
+    {
+        _servers.Outcomes["web2"] = ServerOutcome.Fails;
+        Assert.Equal(["web1"], Settle("web1", "web2"));
+
+        _admission = new(_servers, _barred);
+        _wasInTable = true;
+        _servers.Outcomes["web2"] = ServerOutcome.Untestable;
+        Settle("web1");
+        Assert.Equal(["web1"], Settle("web1", "web2"));
+        Assert.True(_servers.Withheld["web2"]!.HasFailed);
+
+        Declare(Web with { RealServers = [Web.RealServers[0]] });
+        Assert.Empty(_barred);
+    }
+
     [Fact]
     public void Few_tests_run_at_once_and_no_server_waits_long_for_its_turn()
     {
         Settle("web1");
-        string[] all = [.. Web.Service.RealServers.Select(server => server.Name!)];
+        string[] all = [.. Web.RealServers.Select(server => server.Name!)];
         Assert.Equal(["web1"], Offer(all));
         Assert.Equal(8, _servers.Running);
         _now += TimeSpan.FromSeconds(10);
@@ -125,8 +193,18 @@ public sealed class ServerAdmissionTests
         Assert.Equal(all.Length - _servers.Running, Offer(all).Count);
     }
 
-    private void See(int server, bool completes) =>
-        _admission.SeeTraffic([new(IPAddress.Parse(Vip), IPEndPoint.Parse($"192.0.2.{server}:80"), completes)], _now);
+    private void See(int server, bool completes, bool hasJustCompleted = false)
+    {
+        var seen = new ServerTraffic(IPAddress.Parse(Vip), IPEndPoint.Parse($"192.0.2.{server}:80"), completes);
+        _admission.SeeTraffic([seen with { HasJustCompleted = completes || hasJustCompleted }], _now);
+    }
+
+    private void Declare(VirtualService service)
+    {
+        var services = new DeclaredServices(Topology with { VirtualServices = [service] });
+        _web = services.Find("web")!;
+        _admission.Follow(services);
+    }
 
     private List<string> Settle(params string[] up)
     {
@@ -151,8 +229,9 @@ public sealed class ServerAdmissionTests
     private List<string> Offer(params string[] up)
     {
         _up = up;
-        var offered = IpvsCompiler.Compile(Web.Service, (_, server) => up.Contains(server.Name, StringComparer.Ordinal));
-        var withheld = _admission.Review(Web, offered, _wasInTable, _now);
+        var offered = IpvsCompiler.Compile(_web.Service, (_, server) => up.Contains(server.Name, StringComparer.Ordinal));
+        offered = offered with { Destinations = [.. offered.Destinations.Where(d => d.Key != _web.Fallback)] };
+        var withheld = _admission.Review(_web, offered, _wasInTable, _now);
         _admission.Advance(_now);
         return [.. offered.Destinations.Where(d => !withheld.Contains(d.Key)).Select(d => $"web{d.Key.Address.GetAddressBytes()[3]}")];
     }

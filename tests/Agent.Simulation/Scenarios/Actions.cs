@@ -93,6 +93,8 @@ internal static class Actions
         known.Add("clients keep connections open", (s, _) => s.Cluster.Delivery.HasOpenConnections = true);
         known.Add("no real server of {group} answers {nodes...}", (s, a) =>
             Condition(s, a[0], a[1], new(EligibilityState.Eligible, -1) { HasNoServer = true }));
+        known.Add("only other directors of {group} reach a real server, unlike {nodes...}", (s, a) =>
+            Condition(s, a[0], a[1], new(EligibilityState.Eligible, -Eligibility.MostWeight)));
         known.Add("the conditions of {group} add {number} on {nodes...}", (s, a) =>
             Condition(s, a[0], a[2], new(EligibilityState.Eligible, Words.Number(a[1]))));
         known.Add("{resource} fails on {node}", (s, a) =>

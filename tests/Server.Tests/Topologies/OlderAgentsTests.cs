@@ -64,6 +64,19 @@ public sealed class OlderAgentsTests
     }
 
     [Fact]
+    public void Overruling_the_self_test_waits_for_the_last_agent_that_cannot_read_it()
+    {
+        var before = Examples.Read("lvs-dr");
+        var service = before.VirtualServices[0];
+        var after = before with { VirtualServices = [service with { RealServers = [service.RealServers[0] with { SelfTest = false }] }] };
+        var current = before.Nodes.Aggregate(Pictures.Healthy(before, "lb1"),
+            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.7.0", MaxGroups = 255, Observations = [] }));
+        var mixed = current.With("lb2", report => report with { AgentVersion = "0.6.0" });
+        Assert.Null(OlderAgents.Refusal(before, after, current));
+        Assert.Equal("Agents older than 0.7.0 cannot read selfTest. Upgrade lb2 first.", OlderAgents.Refusal(before, after, mixed)?.Message);
+    }
+
+    [Fact]
     public void Idle_timeouts_wait_for_the_last_agent_that_cannot_read_them()
     {
         var before = Examples.Read("lvs-dr");

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Host.Health.Checks.Protocols;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -53,6 +54,9 @@ internal class ConnectWatch(CheckTarget target, CheckSurroundings around, Connec
     {
         0 => new CheckOutcome(Ok: true, CheckOutcome.Connected, took),
         _ when took.TotalMilliseconds >= Target.Check.TimeoutMs => new CheckOutcome(Ok: false, CheckOutcome.TooLate(Target.Check.TimeoutMs), took),
-        _ => new CheckOutcome(Ok: false, SocketTrouble.Words(errno), took, Counts: !SocketTrouble.IsOurs(errno)),
+        _ => new CheckOutcome(Ok: false, SocketTrouble.Words(errno), took, Counts: !SocketTrouble.IsOurs(errno))
+        {
+            Failure = errno == SocketTrouble.Refused ? TestFailure.Refused : TestFailure.Unreachable,
+        },
     };
 }

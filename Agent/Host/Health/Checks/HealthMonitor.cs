@@ -92,6 +92,15 @@ public sealed class HealthMonitor : IAsyncDisposable
     /// <summary>Whether a real server answers; null: not known yet.</summary>
     public bool? IsUp(VirtualService service, RealServer server) => Find(service, server)?.IsUp;
 
+    /// <inheritdoc cref="ServerWatch.IsGone"/>
+    internal bool IsGone(VirtualService service, RealServer server) => Find(service, server) is { IsGone: true };
+
+    /// <inheritdoc cref="ServerWatch.Answers"/>
+    internal bool? Answers(VirtualService service, RealServer server) => Find(service, server)?.Answers;
+
+    /// <summary>The server has passed its last check, and gets clients.</summary>
+    internal bool Works(VirtualService service, RealServer server) => Serves(service, server) == true && Answers(service, server) == true;
+
     /// <summary>Shows in its report and events that a server which passes its check gets no clients, or that this has ended.</summary>
     internal void Withhold(VirtualService service, RealServer server, Withholding? reason)
     {

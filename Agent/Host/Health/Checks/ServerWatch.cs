@@ -16,6 +16,8 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
 
     private readonly Lock _lock = new();
     private CheckCounter _counter;
+    private FailureRun _failures;
+    private volatile bool _isGone;
     private CheckOutcome _last;
     private DateTimeOffset? _since;
     private DateTimeOffset? _at;
@@ -34,6 +36,19 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     public bool InDoubt => _inquiry is { Pending: true };
 
     public bool FailsSelfTest => _withheld is { HasFailed: true };
+
+    /// <value>It is down, and has been so for too long or too certainly to keep the clients that it has.</value>
+    public bool IsGone => _isGone;
+
+    /// <value>Whether the last attempt passed, whatever the counts make of that; null: there was none.</value>
+    public bool? Answers
+    {
+        get
+        {
+            lock (_lock)
+                return _counter == default ? null : _counter.FailuresInARow == 0;
+        }
+    }
 
     /// <value>How long the last attempt took; null: it failed, or there was none.</value>
     public TimeSpan? LastSuccessTook
@@ -120,6 +135,8 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         lock (before._lock)
         {
             (_counter, _last, _since, _at, _weight) = (before._counter, before._last, before._since, before._at, before._weight);
+            _failures = before._failures;
+            _isGone = before._isGone;
             _withheld = before._withheld;
             _withheldSince = before._withheldSince;
         }
@@ -200,7 +217,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         var now = around.Time.GetUtcNow();
         var began = (around.Time.GetElapsedTime(0) - outcome.Took).Ticks;
         CheckCounter before, after;
-        bool reweighted;
+        bool reweighted, wasGone;
         lock (_lock)
         {
             // Attempts overlap around the loss of a node. One that began while it was off must not time out after it has returned.
@@ -210,6 +227,10 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
             before = _counter;
             var (failures, successes) = (outcome.Decisive ? 1 : target.Check.FailureCount, _presumedDown ? 1 : target.Check.RecoveryCount);
             after = _counter = outcome.Counts ? before.Add(outcome.Ok, failures, successes) : before;
+            if (outcome.Counts)
+                _failures = _failures.After(outcome, began);
+            wasGone = _isGone;
+            _isGone = after.IsUp is false && (wasGone || _failures.IsConclusive);
             _presumedDown = presumed && (_presumedDown || before.IsUp is not false);
             reweighted = outcome.Ok && outcome.Weight != _weight;
             _weight = outcome.Ok ? outcome.Weight : _weight;
@@ -223,7 +244,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
             };
         }
         SayCertificate(outcome.CertificateEnds, now);
-        if (after.IsUp == before.IsUp && !reweighted)
+        if (after.IsUp == before.IsUp && !reweighted && _isGone == wasGone)
             return;
         if (after.IsUp is false && before.IsUp is not false)
             Tell(EventKind.CheckFailed, EventSeverity.Warning, outcome.Detail);

@@ -6,13 +6,15 @@ namespace ClusterPortal.Agent.Host.Health.Checks;
 /// <summary>What an errno of a socket says of a check.</summary>
 internal static class SocketTrouble
 {
+    public const int Refused = 111; // ECONNREFUSED
+
     /// <summary>asm-generic/errno.h, for people.</summary>
     public static Sentence Words(int errno) => errno switch
     {
         101 => $"network unreachable", // ENETUNREACH
         104 => $"connection reset", // ECONNRESET
         110 => $"connection timed out", // ETIMEDOUT
-        111 => $"connection refused", // ECONNREFUSED
+        Refused => $"connection refused",
         113 => $"no route to host", // EHOSTUNREACH
         _ => Sentence.Verbatim(KernelError.Name(errno)),
     };

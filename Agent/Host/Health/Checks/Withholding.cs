@@ -8,6 +8,8 @@ internal sealed record Withholding(bool HasFailed, Sentence Detail)
 {
     public static readonly Withholding AwaitsTest = new(HasFailed: false, $"waiting for the self-test");
 
+    public static readonly Withholding FailedEarlier = new(HasFailed: true, $"it failed its last test, and has not passed one since");
+
     public CheckReport ApplyTo(CheckReport report, DateTimeOffset? since) => report with
     {
         State = HasFailed ? CheckState.Down : CheckState.Unknown,

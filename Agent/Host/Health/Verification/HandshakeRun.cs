@@ -29,9 +29,9 @@ internal sealed class HandshakeRun(TimeSpan longestLull)
 
     public bool IsStalled => _hung.Count >= LeastStalled && _hung[^1] - _hung[0] >= ShortestStall;
 
-    public bool Completes(Instant now) => _hung.Count == 0 && now < _completed + LongestProof;
+    public bool HasJustCompleted(Instant now) => now < _completed + LongestProof;
 
-    public bool IsIdle(Instant now) => _hung.Count == 0 && !Completes(now);
+    public bool IsIdle(Instant now) => _hung.Count == 0 && !HasJustCompleted(now);
 
     public void NoteCompleted(Instant opened)
     {

@@ -88,8 +88,9 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
     [
         .. from port in _ports
            from server in port.Value.Servers
-           where server.Value.IsSuspicious || server.Value.Completes(now)
-           select new ServerTraffic(port.Key.Vip, server.Key, server.Value.Completes(now)),
+           let run = server.Value
+           where run.IsSuspicious || run.HasJustCompleted(now)
+           select new ServerTraffic(port.Key.Vip, server.Key, !run.IsSuspicious) { HasJustCompleted = run.HasJustCompleted(now) },
     ];
 
     private void Note(ClientConnection one, Instant now)

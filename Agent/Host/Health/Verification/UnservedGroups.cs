@@ -25,6 +25,9 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     private volatile ClusterTopology? _topology;
     private Worker? _worker;
 
+    /// <value>The groups of which this node reaches a real server.</value>
+    public Func<IReadOnlyList<string>> ReachesServers { get; init; } = () => [];
+
     /// <summary>Agents up to 0.5.0 hand over only the weight of a mark. With a routed or cloud VIP that may have another cause.</summary>
     public static IEnumerable<ServedYield> YieldsOfOlderAgent(NodeHandover handover, ClusterTopology topology, DateTimeOffset now) =>
         from declared in Watched(topology)
@@ -46,7 +49,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     {
         var own = report() with { Table = new(), Checks = [], Resources = [], Preflight = [], LoopLateness = [] };
         var backingOff = board.Yields.Where(one => one.IsBackingOff(LeaseClock.Now));
-        return new(new(Ok: true), own) { BacksOff = [.. backingOff.Select(one => one.Group)] };
+        return new(new(Ok: true), own) { BacksOff = [.. backingOff.Select(one => one.Group)], ReachesServers = ReachesServers() };
     }
 
     public void Dispose()

@@ -20,6 +20,9 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
 
     /// <value>For the verb <c>observations</c>: the groups that this member has yielded so recently that no other may.</value>
     public IReadOnlyList<string>? BacksOff { get; init; }
+
+    /// <value>For the verb <c>observations</c>: the groups of which this member reaches a real server. Null before 0.7.0.</value>
+    public IReadOnlyList<string>? ReachesServers { get; init; }
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

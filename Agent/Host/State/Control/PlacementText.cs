@@ -13,7 +13,8 @@ internal static class PlacementText
     {
         foreach (var condition in report.Conditions)
         {
-            var effect = condition.Kind == ConditionReport.ServedKind ? ", makes this node the last resort"
+            var isLastResort = condition is { Kind: ConditionReport.ServedKind } or { Kind: ConditionReport.ServersKind, RulesOut: true };
+            var effect = isLastResort ? ", makes this node the last resort"
                 : condition.RulesOut ? ", rules this node out" : Weight(condition.Weight);
             var detail = condition.Detail.Length > 0 ? ": " + condition.Detail : "";
             yield return ("condition",
