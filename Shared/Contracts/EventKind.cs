@@ -368,7 +368,7 @@ public static class EventKind
     /// <manual section="balancing" fields="service, server, weight"/>
     public const string ServerAdded = "server-added";
 
-    /// <summary>A real server left the table, or got weight 0 if the service is quiescent.</summary>
+    /// <summary>A real server gets no new clients any more: it got weight 0, or left the table.</summary>
     /// <manual section="balancing" fields="service, server, weight"/>
     public const string ServerRemoved = "server-removed";
 

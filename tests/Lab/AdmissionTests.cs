@@ -84,7 +84,7 @@ public sealed class AdmissionTests : IAsyncLifetime
         var service = Service(ForwardingMethod.Gate, "10.77.0.") with { Fallback = new FallbackServer("10.77.0.1", 80) };
         _cluster.Network["d1"].Serve(80);
         _cluster.Begin(Cluster.Topology(service), "d1", "r1");
-        ReturnWithoutSetUp("has that address on lo", "d1");
+        ReturnWithoutSetUp("answers on its own address", "d1");
 
         var onlySecond = service with { RealServers = [Cluster.Real(1) with { Weight = 0 }, Cluster.Real(2)] };
         _cluster["d1"].Director.Follow(Cluster.Topology(onlySecond));
@@ -102,7 +102,7 @@ public sealed class AdmissionTests : IAsyncLifetime
     {
         var topology = Cluster.Topology(Service(ForwardingMethod.Gate, "10.77.0."));
         _cluster.Begin(topology, "d1", "r1");
-        ReturnWithoutSetUp("has that address on lo", "d1");
+        ReturnWithoutSetUp("answers on its own address", "d1");
         await _cluster.StopAsync("d1");
         _cluster.Network["r1"].Run("ip", "rule", "add", "from", Cluster.Vip, "to", "10.77.0.1", "blackhole");
 

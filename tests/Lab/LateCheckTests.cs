@@ -117,9 +117,11 @@ public sealed class LateCheckTests : IAsyncLifetime
         _cluster.Begin(Cluster.Topology(service), ["d1", .. Reals]);
         Wait.Until(
             () => _cluster["d1"].Director.Checks is [{ State: CheckState.Up }, { State: CheckState.Up }]
-                && Reals.All(r => WeightOf(r) == 1 && _cluster.Network[r].Kernel.Addresses.List().Any(a => a.Address.ToString() == Cluster.Vip)),
+                && Reals.All(real => WeightOf(real) == 1 && HasVip(real)),
             "director and real servers are set up");
         return _cluster.Client.Connect(Cluster.Vip, 80)!;
+
+        bool HasVip(string real) => _cluster.Network[real].Kernel.Addresses.List().Any(one => one.Address.ToString() == Cluster.Vip);
     }
 
     private void Follow(VirtualService service) => _cluster["d1"].Director.Follow(Cluster.Topology(service));

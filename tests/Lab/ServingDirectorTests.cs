@@ -89,8 +89,22 @@ public sealed class ServingDirectorTests : IDisposable
             Assert.Null(CheckOfSecondServer().FailsSelfTest);
             return IsServed() && CheckOfSecondServer().At > returned.AddSeconds(8);
         }, "r2 does not serve for longer than a self-test takes");
+    }
 
-        CheckReport CheckOfSecondServer() => _agents.Report(First).Checks[1];
+    [Fact]
+    public void A_restart_of_the_owner_does_not_return_a_server_that_fails_the_self_test()
+    {
+        _network["r2"].Run("ip", "route", "del", "default");
+        StartAgents(FailbackMode.Off);
+        _agents.Until(() => _agents.TryReport(First)?.Checks is [_, { FailsSelfTest: true }], "r2 does not fail the self-test");
+        var added = _agents.Events(First, EventKind.ServerAdded);
+
+        _agents.Order(First, "restart");
+        _agents.WaitForStarts(First, 3);
+        var restarted = DateTimeOffset.UtcNow;
+        _agents.Until(() => CheckOfSecondServer().At > restarted.AddSeconds(8), "r2 is not checked for longer than a self-test takes");
+        Assert.Equal(added, _agents.Events(First, EventKind.ServerAdded));
+        Assert.Equal(["r1", "r1"], _network["client"].Ask(Cluster.Vip, 80, 2));
     }
 
     public void Dispose()
@@ -108,9 +122,17 @@ public sealed class ServingDirectorTests : IDisposable
         Addresses = [new NodeAddress("outer", $"10.77.0.{host}")],
     };
 
+    private static RealServer Masqueraded(int number) => Cluster.Real(number, ForwardingMethod.Masq, "10.77.1.");
+
     private void Begin(FailbackMode failback)
     {
-        var service = Cluster.Service(Cluster.Real(1, ForwardingMethod.Masq, "10.77.1."), Cluster.Real(2, ForwardingMethod.Masq, "10.77.1."));
+        StartAgents(failback);
+        AwaitClientsServedBy(First);
+    }
+
+    private void StartAgents(FailbackMode failback)
+    {
+        var service = Cluster.Service(Masqueraded(1), Masqueraded(2));
         var topology = Cluster.Topology(service with { Check = new HealthCheck { IntervalMs = 2_000, TimeoutMs = 1_000 } });
         var group = topology.Groups[0];
         _agents.StartAll(topology with
@@ -122,8 +144,9 @@ public sealed class ServingDirectorTests : IDisposable
             Nodes = [NodeOf(First), NodeOf(Second)],
             Groups = [group with { Resources = [new IpResource { Name = "gateway", Address = Gateway }, .. group.Resources] }],
         });
-        AwaitClientsServedBy(First);
     }
+
+    private CheckReport CheckOfSecondServer() => _agents.Report(First).Checks[1];
 
     private void StartServer(string real) => _servers[real] = _network[real].Do(() => new NamedServer(real, 80));
 
@@ -140,7 +163,8 @@ public sealed class ServingDirectorTests : IDisposable
     private bool IsServed() => _network["client"].Ask(Cluster.Vip, 80, 2).ToHashSet().SetEquals(Reals);
 
     private void AwaitClientsServedBy(int director) => _agents.Until(
-        () => _agents.TryReport(director)?.Groups is [{ State: GroupState.Started }] && IsServed(), $"d{director} does not serve the clients");
+        () => _agents.TryReport(director)?.Groups is [{ State: GroupState.Started }] && IsServed(),
+        $"d{director} does not serve the clients");
 
     private void AwaitFailedChecks(int director, int times) => _agents.Until(
         () => _agents.TryReport(director)?.Checks is [_, ..] checks && checks.All(check => check.FailuresInARow >= times),

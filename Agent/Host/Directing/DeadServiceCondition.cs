@@ -37,8 +37,10 @@ internal static class DeadServiceCondition
         var servers = services.SelectMany(ServerHealth.Candidates, (service, server) => (Service: service, Server: server));
         if (servers.Any(one => health.Works(one.Service, one.Server)))
             return ServerReach.Some;
-        var isSilent = servers.All(one => health.IsUp(one.Service, one.Server) == false && health.Answers(one.Service, one.Server) == false);
-        return isSilent && servers.Any() ? ServerReach.None : ServerReach.Undecided;
+        return servers.Any() && servers.All(one => StillFails(one.Service, one.Server)) ? ServerReach.None : ServerReach.Undecided;
+
+        bool StillFails(VirtualService service, RealServer server) =>
+            health.IsUp(service, server) == false && health.Answers(service, server) == false;
     }
 
     private static bool IsDead(VirtualService service, HealthMonitor health) =>

@@ -153,7 +153,7 @@ public static class Showcase
         {
             Id = Guid.NewGuid(), Kind = OperationKind.SelfTest, Subject = "http", By = "li", StartedAt = Samples.Now.AddMinutes(-40), EndedAt = Samples.Now.AddMinutes(-40).AddSeconds(3), State = OperationState.Done,
             Steps = [new("lvs-backup", OperationState.Done)],
-            Findings = ["web1 (192.168.2.252:80) answers requests to 192.168.2.254 after 0.8 ms.", "web2 (192.168.2.253:80) answers on its own address, but not for 192.168.2.254: there the address is missing on lo.", "Only this node answers for 192.168.2.254."],
+            Findings = ["web1 (192.168.2.252:80) answers requests to 192.168.2.254 after 0.8 ms.", "web2 (192.168.2.253:80) answers on its own address, but not a test from 192.168.2.250 to 192.168.2.254. Check that it has that address on lo and listens there, and that its firewall admits the test.", "Only this node answers for 192.168.2.254."],
         },
         new()
         {

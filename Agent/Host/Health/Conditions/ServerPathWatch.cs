@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
@@ -68,11 +69,11 @@ internal sealed class ServerPathWatch(string node, RelayClient relay, IBalancer 
             if (_groups.Count == 0)
                 return [];
             var reach = director.Reach();
-            return
-            [
-                .. _groups.Select(one => one.Value.Path.Judge(reach.GetValueOrDefault(one.Key), one.Value.HoldDown, LeaseClock.Now))
-                    .OfType<ConditionReport>(),
-            ];
+            var now = LeaseClock.Now;
+            var conditions = _groups.Select(one => one.Value.Path.Judge(reach.GetValueOrDefault(one.Key), one.Value.HoldDown, now));
+
+            // Only a standby has a failback to hold back.
+            return [.. conditions.OfType<ConditionReport>().Where(one => one.RulesOut || board.Latest?.Runs(one.Group) != true)];
         }
     }
 
