@@ -36,7 +36,9 @@ public sealed record ConditionReport
     /// <value>The condition's name; for the kind host, the resource's.</value>
     public required string Name { get; init; }
 
-    /// <value>What is checked: script, process, systemd, interface, file, tcp, http, host, routing, served, real-servers or delivery.</value>
+    /// <value>
+    /// What is checked: script, process, systemd, interface, file, tcp, http, host, routing, served, real-servers or delivery.
+    /// </value>
     public required string Kind { get; init; }
 
     /// <value>Whether it passes on this node.</value>

@@ -74,7 +74,7 @@ public sealed class KernelSetupTests : IAsyncLifetime
         bool HasDefaultRoute() => Director.Run("ip", "-6", "route", "show", "default").Contains("proto ra", StringComparison.Ordinal);
     }
 
-    /// <summary>The client advertises itself as a router for 30 minutes (RFC 4861 §4.2). False: it has no link-local address yet.</summary>
+    /// <summary>The client advertises itself as a router for 30 minutes (RFC 4861 §4.2). False: it cannot send yet.</summary>
     private bool AdvertiseRouter() => _cluster.Client.Do(() =>
     {
         var link = _cluster.Client.Kernel.Links.List().Single(one => one.Name == "eth0").Index;

@@ -41,7 +41,8 @@ public sealed class SelfTestTests : IAsyncLifetime
         Set("arp_ignore", 1);
 
         Real.Kernel.Addresses.Remove(OnLoopback);
-        await _cluster.AssertSelfTestAsync(ok: false, "10.77.0.3:80 answers on its own address, but not a test from 10.77.0.1 to 10.77.0.50");
+        await _cluster.AssertSelfTestAsync(ok: false,
+            "10.77.0.3:80 answers on its own address, but not a test from 10.77.0.1 to 10.77.0.50");
         var alone = await _cluster.Network["d1"].Do(() => _cluster["d1"].Director.SelfTestAsync("web", "10.77.0.3:80"));
         Assert.Equal((false, null, 1), (alone.Ok, alone.Error, alone.Findings!.Count));
     }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Lab.Tests.Directing;
 using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Shared.Contracts;
@@ -48,8 +49,14 @@ public sealed class ServingDirectorTests : IDisposable
 
         Route("add", director: First);
         AwaitClientsServedBy(Second);
-        _agents.WaitForStatus(First, "d1 cannot use 10.77.1.3:80, 10.77.1.4:80, which another director can");
-        Assert.DoesNotContain("[server-down]", _agents.Ask(First, "status"), StringComparison.Ordinal);
+        _agents.Until(() => Problems() is [var only] && only.Contains("d1 cannot use 10.77.1.3:80, 10.77.1.4:80", StringComparison.Ordinal),
+            "the path of d1 is not the only problem with servers");
+
+        List<string> Problems() =>
+        [
+            .. _agents.Ask(Second, new ControlRequest("status") { AskPeers = true }).Split('\n')
+                .Where(line => line.StartsWith("problem", StringComparison.Ordinal) && line.Contains("server", StringComparison.Ordinal)),
+        ];
     }
 
     [Fact]

@@ -88,7 +88,8 @@ public sealed class ServedServiceTests
         var status = Directing([], "192.0.2.21:80", Web2).Status.With("lb2", r => r.Directing(Http));
         status = status.With("lb1", r => r with { Conditions = [mark] }) with { Topology = Lvs with { Groups = [group] } };
         var problems = ClusterView.Of(status).Problems;
-        Assert.Equal([ProblemCode.ServersUnreachable, ProblemCode.ServiceDead], problems.Select(one => one.Code).Order(StringComparer.Ordinal));
+        Assert.Equal([ProblemCode.ServersUnreachable, ProblemCode.ServiceDead],
+            problems.Select(one => one.Code).Order(StringComparer.Ordinal));
         Assert.All(problems, one => Assert.StartsWith("lb1 ", one.Message, StringComparison.Ordinal));
         Assert.All(problems, one => Assert.StartsWith("Check the route from lb1", one.Remedy.Message, StringComparison.Ordinal));
     }

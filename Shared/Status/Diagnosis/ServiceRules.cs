@@ -23,17 +23,19 @@ internal static class ServiceRules
     ];
 
     /// <summary>
-    /// A server that works for the director with the clients is not down, whatever a standby finds. Nor is one that works for a standby,
-    /// if the director with the clients is cut off.
+    /// A server that works for the director with the clients is not down, whatever a standby finds. Nor do the checks of a
+    /// director that is cut off say anything about a server.
     /// </summary>
     private static IEnumerable<Finding> FailedChecks(ClusterView view)
     {
+        var cutOff = CutOff(view);
         var failed = view.Deciding.SelectMany(r => r.Checks.Where(c => c.State == CheckState.Down).Select(c => (Report: r, Check: c)))
             .GroupBy(found => found.Check.Service, StringComparer.Ordinal)
-            .Select(service => (Health: TrueHealth(view, service.Key), Checks: service))
+            .Select(service => (Health: view.HealthOf(service.Key), Checks: service))
             .SelectMany(service => service.Checks,
                 (service, found) => (State: service.Health.StateOf(found.Check.RealServer), Found: found))
-            .ToLookup(one => one.State, one => one.Found);
+            .ToLookup(one => cutOff.Contains((one.Found.Report.Node, one.Found.Check.Service)) ? CheckState.Up : one.State,
+                one => one.Found);
         return
         [
             .. DownServers(view, failed[CheckState.Down].Concat(failed[CheckState.Unknown])),
@@ -43,15 +45,17 @@ internal static class ServiceRules
         ];
     }
 
-    private static ServerHealth TrueHealth(ClusterView view, string service) =>
-        view.Services.Any(one => one.Declared.Name == service && IsCutOff(view, one))
-            ? view.HealthOn([.. view.Deciding.Select(report => report.Node)], service)
-            : view.HealthOf(service);
-
-    /// <summary>The director with the clients has found that another one reaches the real servers, unlike itself.</summary>
-    private static bool IsCutOff(ClusterView view, ServiceView service) => (service.Director?.Conditions ?? [])
-        .Where(mark => mark is { Kind: ConditionReport.ServersKind, RulesOut: true })
-        .Any(mark => IpvsCompiler.Holders(view.Status.Topology).GetValueOrDefault(service.Declared.Name)?.Name == mark.Group);
+    /// <summary>Each director that alone reaches no real server of a group, with each service of that group.</summary>
+    private static HashSet<(string Node, string Service)> CutOff(ClusterView view) =>
+    [
+        .. from report in view.Reports
+           from mark in report.Conditions
+           where mark is { Kind: ConditionReport.ServersKind, RulesOut: true }
+           from held in view.Status.Topology.Groups
+           where held.Name == mark.Group
+           from service in IpvsCompiler.ServicesOf(view.Status.Topology, held)
+           select (report.Node, service.Name),
+    ];
 
     private static Finding Unreachable(ClusterView view, List<(NodeReport Report, CheckReport Check)> failed)
     {
@@ -119,7 +123,7 @@ internal static class ServiceRules
         var fallback = reason == ServiceView.OnFallback ? service.Row!.Destinations.First(d => d.Fallback).Remote : null;
         (Sentence Message, Sentence Remedy) text = reason switch
         {
-            ServiceView.ChecksFail or ServiceView.OnFallback when IsCutOff(view, service) =>
+            ServiceView.ChecksFail or ServiceView.OnFallback when CutOff(view).Contains((node, name)) =>
                 ($"{node} has the clients of {name} but reaches none of its real servers, although another director reaches one.",
                     ProblemRemedies.ReachServers(node)),
             ServiceView.ChecksFail =>

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Conditions;
 
-/// <summary>When lb1 blames its own path to the real servers, and above all when it must not. The lab runs the same with real agents.</summary>
+/// <summary>When lb1 blames its own path to the real servers, and when it must not. The lab runs the same with real agents.</summary>
 public sealed class ServerPathTests
 {
     private const long Revision = 7;
@@ -81,7 +81,8 @@ public sealed class ServerPathTests
     public void Only_a_current_director_with_the_same_revision_is_a_witness()
     {
         Assert.Equal(["lb2"], Read(("lb2", Answer("web"))).Reaching);
-        Assert.Empty(Read(("lb2", Answer("web") with { Report = new NodeReport { Node = "lb2", RevisionNumber = Revision - 1 } })).Reaching);
+        var behind = new NodeReport { Node = "lb2", RevisionNumber = Revision - 1 };
+        Assert.Empty(Read(("lb2", Answer("web") with { Report = behind })).Reaching);
         Assert.Same(OtherDirectors.Unknown, Read(("lb2", Answer("web")), ("lb3", Answer() with { ReachesServers = null })));
         Assert.Same(OtherDirectors.Unknown, Read(("lb2", Answer("web")), ("lb3", null)));
     }

@@ -73,7 +73,8 @@ public sealed class OlderAgentsTests
             (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.7.0", MaxGroups = 255, Observations = [] }));
         var mixed = current.With("lb2", report => report with { AgentVersion = "0.6.0" });
         Assert.Null(OlderAgents.Refusal(before, after, current));
-        Assert.Equal("Agents older than 0.7.0 cannot read selfTest. Upgrade lb2 first.", OlderAgents.Refusal(before, after, mixed)?.Message);
+        Assert.Equal("Agents older than 0.7.0 cannot read selfTest. Upgrade lb2 first.",
+            OlderAgents.Refusal(before, after, mixed)?.Message);
     }
 
     [Fact]
