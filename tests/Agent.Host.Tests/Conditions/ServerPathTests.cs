@@ -81,8 +81,7 @@ public sealed class ServerPathTests
     public void Only_a_current_director_with_the_same_revision_is_a_witness()
     {
         Assert.Equal(["lb2"], Read(("lb2", Answer("web"))).Reaching);
-        var behind = new NodeReport { Node = "lb2", RevisionNumber = Revision - 1 };
-        Assert.Empty(Read(("lb2", Answer("web") with { Report = behind })).Reaching);
+        Assert.Empty(Read(("lb2", Answer("web") with { Report = ReportAt(Revision - 1) })).Reaching);
         Assert.Same(OtherDirectors.Unknown, Read(("lb2", Answer("web")), ("lb3", Answer() with { ReachesServers = null })));
         Assert.Same(OtherDirectors.Unknown, Read(("lb2", Answer("web")), ("lb3", null)));
     }
@@ -98,7 +97,10 @@ public sealed class ServerPathTests
         Assert.True(condition is { State: ConditionState.Settling, RulesOut: false, Weight: 0 }, $"it is {condition}");
 
     private static RelayAnswer Answer(params string[] reached) =>
-        new(new(Ok: true), new NodeReport { Node = "", RevisionNumber = Revision }) { ReachesServers = reached };
+        new(new(Ok: true), ReportAt(Revision)) { ReachesServers = reached };
+
+    private static NodeReport ReportAt(long revision) =>
+        new() { Node = "", AgentVersion = "", At = default, Incarnation = "", Sequence = 0, RevisionNumber = revision };
 
     /// <param name="up">The directors whose heartbeats arrive, of lb2 and lb3. One without an answer is silent.</param>
     private static OtherDirectors Read(params (string Node, RelayAnswer? Answer)[] up) => ServerPathWatch.Read(

@@ -35,7 +35,7 @@ public sealed class FailbackReadinessTests : IAsyncLifetime, IDisposable
         _events = new EventLog(() => EventSpool.Open(_folder["events"]), new HybridClock(time), time, NullLogger.Instance);
         _health = new HealthMonitor(_events, _ => { }, time);
         _transfers = new ConnectionTransfers("a", _kernel, () => { }, NullLogger.Instance);
-        var admission = new ServerAdmission(new PlayedServers());
+        var admission = new ServerAdmission(new PlayedServers(), new DirectorNotes().Barred);
         var shaper = new ServiceShaper(_health, new Transitions(new DirectorNotes()), new RemovedServers(), admission);
         _readiness = new FailbackReadiness(_health, _transfers, shaper, () => { }, NullLogger.Instance);
     }
