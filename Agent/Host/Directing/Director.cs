@@ -327,7 +327,6 @@ public sealed partial class Director : IAsyncDisposable
             _tell.Changed(declared, before, entry);
         }
 
-        KeepTemplateExpiry();
         Settle(drained);
         AdvanceReadiness();
     }
@@ -339,7 +338,10 @@ public sealed partial class Director : IAsyncDisposable
             return;
         var drained = new List<Drained>();
         _shaper.Advance(LeaseClock.Now);
-        KeepTemplateExpiry();
+
+        // A standby's table depends on the setting being on. Turning it off can wait, and must not delay the table of a takeover.
+        if (!_forwarding.ExpiresTemplates)
+            KeepTemplateExpiry();
         var before = Services.All.ToDictionary(s => s.Key, s => _keeper.Wanted(s.Key));
         var table = new IpvsTable([.. Services.All.Select(s => Wanted(s, before[s.Key], drained))]);
         _tell.Refused(_keeper.Want(table));
@@ -350,6 +352,7 @@ public sealed partial class Director : IAsyncDisposable
 
     private void Settle(List<Drained> drained)
     {
+        KeepTemplateExpiry();
         AlignHashing();
         _admission.Advance(LeaseClock.Now);
         _tell.Drained(drained);
