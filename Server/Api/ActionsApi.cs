@@ -15,9 +15,9 @@ public static class ActionsApi
 
     private static readonly (string Kind, string Summary, string Example)[] Kinds =
     [
-        (OperationKind.OutOfService, "Drain a node, move its groups, silence its alerts, and wait until it can be switched off",
+        (OperationKind.OutOfService, "Drain a node or real server, move its groups, and wait until it can be switched off",
             """{ "node": "lvs-master" }"""),
-        (OperationKind.InService, "Undo what out-of-service has changed", """{ "node": "lvs-master" }"""),
+        (OperationKind.InService, "Return a node or real server to service, and wait until it works", """{ "node": "lvs-master" }"""),
         (OperationKind.Standby, "Put a node on standby: it runs no groups, but keeps its vote and its traffic as a real server",
             """{ "node": "lvs-master" }"""),
         (OperationKind.Online, "End a node's standby", """{ "node": "lvs-master" }"""),
@@ -30,7 +30,8 @@ public static class ActionsApi
         (OperationKind.Cleanup, "Clear a group's fail count", """{ "group": "web", "node": "lvs-master" }"""),
         (OperationKind.Drain, "Drain a real server and wait until its last connection has closed",
             """{ "service": "http", "realServer": "192.168.2.252:80" }"""),
-        (OperationKind.Undrain, "Return a drained real server to service", """{ "service": "http", "realServer": "192.168.2.252:80" }"""),
+        (OperationKind.Undrain, "End a real server's drain and wait until it gets connections",
+            """{ "service": "http", "realServer": "192.168.2.252:80" }"""),
         (OperationKind.Fence, "Fence a node", """{ "target": "lvs-master" }"""),
         (OperationKind.ConfirmFenced, "Confirm that a node is powered off", """{ "target": "lvs-master" }"""),
         (OperationKind.RunCheck, "Run a service's health checks now", """{ "service": "http", "node": "lvs-backup" }"""),
@@ -124,7 +125,7 @@ public static class ActionsApi
 
     /// <param name="Node">
     /// For out-of-service, in-service, standby, online, maintenance, end-maintenance and cleanup; for run-check, the node to check from
-    /// (default: every director).
+    /// (default: every director). out-of-service and in-service also take a real server's name or address.
     /// </param>
     /// <param name="Group">For move, release, restart and cleanup.</param>
     /// <param name="Target">The destination of move, or the node for fence and confirm-fenced.</param>

@@ -15,7 +15,8 @@ public sealed class NodeSilences(SilenceService silences, AlertStore alerts, Tim
     /// <summary>Follows an action. If it takes a node out of service or returns it, this sets or ends the node's silence too.</summary>
     internal async Task AroundAsync(OperationRun run, LiveCluster cluster, Func<Task> follow)
     {
-        if (run.Now.Kind == OperationKind.OutOfService)
+        // A real server without an agent needs no silence, because a drained server raises no alert.
+        if (run.Now.Kind == OperationKind.OutOfService && cluster.Head.Topology.Nodes.Any(node => node.Name == run.Now.Subject))
             await StartAsync(run, cluster.Head);
         try
         {

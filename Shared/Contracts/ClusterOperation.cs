@@ -103,10 +103,10 @@ public static class OperationKind
     /// <summary>Heartbeats are dropped for real, for a time.</summary>
     public const string Drill = "drill";
 
-    /// <summary>Drain a node's real servers, move its groups and silence its alerts (node); done when it can be switched off.</summary>
+    /// <summary>Drain a node or real server in all services, and move its groups (node); done when it can be switched off.</summary>
     public const string OutOfService = "out-of-service";
 
-    /// <summary>Undo what out-of-service has changed (node).</summary>
+    /// <summary>Return a node or real server to service (node); done when it works again.</summary>
     public const string InService = "in-service";
 
     /// <summary>The node hands over and runs no groups (node).</summary>
@@ -130,7 +130,7 @@ public static class OperationKind
     /// <summary>A real server takes no new connections (service, real server); done when its last one has ended.</summary>
     public const string Drain = "drain";
 
-    /// <summary>(service, real server)</summary>
+    /// <summary>(service, real server); done when it gets connections.</summary>
     public const string Undrain = "undrain";
 
     /// <summary>Nothing on the node is started, stopped or moved (node).</summary>
@@ -166,7 +166,9 @@ public static class OperationKind
 
 /// <summary>An action that an operator asks for.</summary>
 /// <param name="Kind">The action, as in its route: standby, move, drain and so on.</param>
-/// <param name="Node">The node to act on; for run-check, the node to check from.</param>
+/// <param name="Node">
+/// The node to act on; for run-check, the node to check from. out-of-service and in-service also take a real server's name or address.
+/// </param>
 /// <param name="Group">The group for move, release, restart and cleanup.</param>
 /// <param name="Target">The destination of move, or the node for fence and confirm-fenced.</param>
 /// <param name="Service">The virtual service for drain, undrain, run-check and self-test.</param>

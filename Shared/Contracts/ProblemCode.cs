@@ -260,7 +260,10 @@ public static class ProblemCode
     /// <manual severity="critical, warning" subject="service" details="load-balancing.md#health-checks"/>
     public const string ServiceDead = "service-dead";
 
-    /// <summary>It fails the check or the self-test of the director that gets its clients. This is info if it is drained.</summary>
+    /// <summary>
+    /// It fails the check or the self-test of the director that gets its clients. This is info if it is drained. Several ports of one
+    /// address are one problem, whose subject is one of them.
+    /// </summary>
     /// <manual severity="warning, info" subject="real server" details="load-balancing.md#health-checks"/>
     public const string ServerDown = "server-down";
 

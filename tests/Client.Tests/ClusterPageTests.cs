@@ -113,6 +113,45 @@ public sealed class ClusterPageTests : Circuit
     }
 
     [Fact]
+    public void A_real_server_without_an_agent_is_taken_out_of_all_its_services_from_its_row()
+    {
+        var status = Samples.Healthy();
+        var http = status.Topology.VirtualServices[0];
+        Portal.Status = status with { Topology = status.Topology with { VirtualServices = [http, http with { Name = "api", Port = 81 }] } };
+
+        var page = Press(Visit("services/http"), "#servers tbody tr:first-child", "Take out of service…");
+
+        Assert.Equal("Drain 192.168.2.252 as a real server of http, api", Assert.Single(page.FindAll("dialog .steps strong")).TextContent);
+        Assert.Equal("clusterportal out-of-service 192.168.2.252 -c web-pair", page.Find(".cli pre").TextContent);
+    }
+
+    [Fact]
+    public void A_real_server_that_is_out_of_service_keeps_its_result_on_the_page_and_can_return()
+    {
+        var status = Samples.Healthy();
+        var http = status.Topology.VirtualServices[0];
+        http = http with { RealServers = [http.RealServers[0] with { Name = "app17", Drain = true }, .. http.RealServers.Skip(1)] };
+        ClusterOperation operation = new()
+        {
+            Id = Guid.NewGuid(),
+            Kind = OperationKind.OutOfService,
+            Subject = "app17",
+            By = "li",
+            StartedAt = Samples.Now.AddMinutes(-10),
+            EndedAt = Samples.Now.AddMinutes(-10),
+            State = OperationState.Done,
+            Findings = ["app17 can be switched off."],
+        };
+        Portal.Status = status with { Topology = status.Topology with { VirtualServices = [http] }, Operations = [operation] };
+
+        var page = Press(Visit("services/http"), "#servers tbody tr:first-child", "Return to service…");
+
+        Assert.Equal("app17 can be switched off.", page.Find(".operation .findings").TextContent);
+        Assert.Contains("ends its drains in all services", page.Markup);
+        Assert.Equal("clusterportal in-service app17 -c web-pair", page.Find(".cli pre").TextContent);
+    }
+
+    [Fact]
     public void A_node_whose_vote_is_needed_is_not_taken_out_of_service()
     {
         TopologyPlan plan = new([new("/target", OperationRequest.Obstructed, "Its vote is needed.", "warning")], []);

@@ -22,7 +22,7 @@ internal static class ActionCommands
 
     private static ActionVerb OnNode(ActionVerb verb) => verb switch
     {
-        { Fields: [{ Member: "node" } node] } => verb with { Fields = [node.Optional("The node. Default: this one.")] },
+        { Fields: [{ Member: "node" } node] } => verb with { Fields = [node.Optional($"{node.Description} Default: this node.")] },
         { Kind: OperationKind.Move } => verb with { Description = "Move a group to a node, and pin it there." },
         { Kind: OperationKind.Restart } => new(verb.Kind,
             "Without a group, restart the agent without downtime, also to use a new binary. With one, stop and start that group.",

@@ -134,7 +134,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     {
         var planned = new ActionPlanner(request, status).Plan();
         var action = planned.Value ?? throw new AgentException(planned.Error!.Message);
-        if (action.Change is null)
+        if (action.WholeChange is null)
             await CommandAsync(action, watch);
         else
             await ChangeAsync(request, action, watch);
@@ -144,7 +144,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
 
     private async Task ChangeAsync(OperationRequest request, ActionPlan first, ActionWatch watch)
     {
-        var revision = await CommitAsync(request, first, hasShownPlan: false);
+        var beginsWithWait = Waits && first.Change is null;
+        var revision = beginsWithWait ? 0 : await CommitAsync(request, first, hasShownPlan: false);
         if (!Waits)
             return;
         var end = await watch.FollowAsync(first, revision);

@@ -160,12 +160,13 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         _began = time.GetTimestamp();
         var rollout = new ActionRollout(this) { Limit = Seconds is { } limit ? TimeSpan.FromSeconds(limit) : null };
         var (result, end) = await rollout.FollowAsync(action);
+        var stands = action.WholeChange is not null && _revision == 0 ? "Nothing was changed." : "The request stays in force.";
         return result switch
         {
             ActionStep.Withdrawn withdrawn => throw new AgentException($"Cancelled. {withdrawn.Reason}"),
             ActionStep.Failed failed => throw new AgentException($"{failed.Reason}"),
             ActionStep.TimedOut late => throw new AgentException(
-                $"After {late.After.TotalSeconds:0} s, {late.For.ToString().TrimEnd('.')}. The request stays in force.",
+                $"After {late.After.TotalSeconds:0} s, {late.For.ToString().TrimEnd('.')}. {stands}",
                 Seconds is null ? ExitCodes.Failed : (int)ExitCode.TimedOut),
             _ => end,
         };

@@ -17,6 +17,7 @@ internal sealed record ActionInput(OperationRequest Request, IReadOnlyList<Valid
             { Node: null, Target.Length: > 0 } when used.Contains("node") => given with { Node = given.Target, Target = null },
             _ => given,
         };
+        meant = topology is null ? meant : NamedMachine.Resolve(meant, topology);
         List<ValidationProblem> warnings = [];
         return new(
             new(kind, Use("node", meant.Node), Use("group", meant.Group), Use("target", meant.Target), Use("service", meant.Service),

@@ -41,6 +41,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     public Answer<ActionPlan> Plan() => request.Kind switch
     {
+        OperationKind.OutOfService or OperationKind.InService when NamedMachine.Plan(request, _view) is { } answer => answer,
         OperationKind.OutOfService => ForNode(node => new OutOfServicePlanner(_view, node).Plan()),
         OperationKind.InService => ForNode(node => new InServicePlanner(_view, node).Plan()),
         OperationKind.Standby => ForNode(Standby),
@@ -53,7 +54,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         OperationKind.Restart => ForGroup(Restart),
         OperationKind.Cleanup => ForGroup(Cleanup),
         OperationKind.Drain => ForServer(Drain),
-        OperationKind.Undrain => ForServer(Undrain),
+        OperationKind.Undrain => ForServer((service, server) => new UndrainPlanner(service, server).Plan()),
         OperationKind.Fence => ForTarget(Fence),
         OperationKind.ConfirmFenced when (request.Target ?? request.Node) is { } removed && AwaitsRemoved(removed) =>
             ConfirmFenced(removed),
@@ -189,12 +190,6 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         ThroughWithin = ConnectionsEnd,
     };
 
-    private static ActionPlan Undrain(string service, string server) => new($"{service}/{server}")
-    {
-        Why = $"{service}/{server} accepts new connections again",
-        Change = topology => ServiceEdits.Undrain(topology, $"{service}/{server}"),
-    };
-
     private Answer<ActionPlan> Fence(string target)
     {
         var levels = FencePlan.Levels(status.Topology, target);
@@ -292,5 +287,5 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private static Answer<ActionPlan> Missing(string pointer, Sentence message) => Invalid(pointer, "missing", message);
 
-    private static Answer<ActionPlan> Invalid(string pointer, string code, Sentence message) => Answers.Not<ActionPlan>(Codes.Invalid, message, [ValidationProblem.Of(pointer, code, message)]);
+    internal static Answer<ActionPlan> Invalid(string pointer, string code, Sentence message) => Answers.Not<ActionPlan>(Codes.Invalid, message, [ValidationProblem.Of(pointer, code, message)]);
 }

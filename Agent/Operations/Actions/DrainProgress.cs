@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Actions;
 
@@ -21,31 +22,78 @@ internal static class DrainProgress
     /// <summary>Until the server's machine can be switched off without a client noticing.</summary>
     public static Sentence? UntilUnused(ClusterView view, ServiceServer one)
     {
-        var service = ServiceOf(view, one);
-        var entry = EntryIn(service, one);
-        if (service?.Row is not null && entry is null)
+        var rows = Rows(view, one);
+        var entries = rows.Select(row => EntryIn(row, one)).OfType<DestinationReport>().ToList();
+        if (rows.Count > 0 && entries.Count == 0)
             return null; // the director has ended the drain, whatever a standby still counts
-        if (entry is { Weight: > 0, Fallback: false })
+        if (entries.Exists(entry => entry is { Weight: > 0, Fallback: false }))
             return $"{one.Name} still gets new connections";
         // The table does not count UDP flows as connections. They move when the server leaves it.
-        if (entry is { Fallback: false } && one.Service.Protocol == IpvsProtocol.Udp)
+        if (entries.Exists(entry => !entry.Fallback) && one.Service.Protocol == IpvsProtocol.Udp)
             return $"{one.Name} may still have UDP flows";
         return OpenConnections(view.Status, one.Service.Name, one.Endpoint) is { } open ? (Sentence)$"{one.Name}: {open}" : null;
     }
 
-    /// <summary>Until a director gives the server clients. Nothing is expected of a server that is configured to get none.</summary>
+    /// <summary>Until the directors give the server clients. Nothing is expected of a server that is configured to get none.</summary>
     public static Sentence? UntilUsed(ClusterView view, ServiceServer one)
     {
-        var service = ServiceOf(view, one);
-        var isExpected = service?.Row is not null && ServerHealth.Candidates(one.Service).Contains(one.Server);
-        return isExpected && EntryIn(service, one) is not { Weight: > 0 } ? (Sentence)$"{one.Name} gets no connections yet" : null;
+        var isMissing = Rows(view, one).Exists(row => EntryIn(row, one) is not { Weight: > 0 });
+        return isMissing && IsCandidate(one) ? (Sentence)$"{one.Name} gets no connections yet" : null;
     }
+
+    /// <summary>Until the tables are known. A director that does not report may send clients to the server all the same.</summary>
+    public static Sentence? UntilSeen(ClusterView view, ServiceServer one)
+    {
+        if (ServiceOf(view, one) is not { } service)
+            return null;
+        if (Directors(view, one).Find(director => director.Table.Kind == TableKind.None) is { } withoutTable)
+            return $"{withoutTable.Node} does not report its IPVS table";
+        if (service.Director is not null && !IsActiveActive(view, one))
+            return null;
+        var topology = view.Status.Topology;
+        var silent = topology.Nodes.Select(node => node.Name).Where(node => topology.MayDirect(node) && !view.IsReporting(node))
+            .FirstOrDefault(node => view.Reports.Count == 0 || view.IsSeenByPeers(node));
+        return silent is null ? null : (Sentence)$"{silent} is not reporting";
+    }
+
+    /// <summary>The state of servers whose drains have ended, once nothing is waited for.</summary>
+    public static IEnumerable<Sentence> Reached(ClusterView view, string name, IReadOnlyList<ServiceServer> servers)
+    {
+        var used = servers.Where(one => IsCandidate(one) && Rows(view, one).Count > 0).ToList();
+        foreach (var unused in servers.Except(used))
+        {
+            yield return IsCandidate(unused)
+                ? (Sentence)$"{unused.Name} is not drained, but no reporting director has its service."
+                : $"{unused.Name} is not drained, but gets no connections: its weight is 0, or its check is off.";
+        }
+
+        if (used.Count > 0)
+            yield return $"{name} gets connections of {ActionPlanner.Some(used.Select(one => one.Service.Name).Distinct())} again.";
+    }
+
+    /// <summary>The reporting directors that get the service's clients. An active-active group has several.</summary>
+    public static List<NodeReport> Directors(ClusterView view, ServiceServer one)
+    {
+        if (ServiceOf(view, one)?.Director is not { } first)
+            return [];
+        return IsActiveActive(view, one) ? [.. GroupOf(view, one)!.Owners.Select(view.ReportOf).OfType<NodeReport>()] : [first];
+    }
+
+    private static bool IsCandidate(ServiceServer one) => ServerHealth.Candidates(one.Service).Contains(one.Server);
+
+    private static bool IsActiveActive(ClusterView view, ServiceServer one) => GroupOf(view, one)?.Enabled.IsActiveActive() == true;
+
+    private static GroupView? GroupOf(ClusterView view, ServiceServer one) =>
+        IpvsCompiler.Holders(view.Status.Topology).GetValueOrDefault(one.Service.Name) is { } holder ? view.Group(holder.Name) : null;
 
     private static ServiceView? ServiceOf(ClusterView view, ServiceServer one) =>
         view.Services.FirstOrDefault(service => service.Declared.Name == one.Service.Name);
 
-    private static DestinationReport? EntryIn(ServiceView? service, ServiceServer one) =>
-        service?.Row?.Destinations.FirstOrDefault(destination => destination.Remote == one.Endpoint);
+    private static List<ServiceReport> Rows(ClusterView view, ServiceServer one) =>
+        [.. Directors(view, one).SelectMany(director => director.Table.Services).Where(row => row.Name == one.Service.Name)];
+
+    private static DestinationReport? EntryIn(ServiceReport row, ServiceServer one) =>
+        row.Destinations.FirstOrDefault(destination => destination.Remote == one.Endpoint);
 
     /// <summary>
     /// A dead director has no connections. One that has only lost the portal may still have those of its last report. A standby's are

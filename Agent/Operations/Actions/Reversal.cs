@@ -18,6 +18,11 @@ internal sealed class Reversal(ClusterStatus before, Func<ClusterOperation, bool
         operation => operation.Kind is OperationKind.Standby or OperationKind.Online && operation.Subject == node,
         operation => operation.Kind == (isStandby ? OperationKind.Standby : OperationKind.Online));
 
+    /// <param name="machine">The subject of the in-service.</param>
+    public static Reversal OfReturn(ClusterStatus before, string machine) => new(before,
+        operation => operation.Kind is OperationKind.OutOfService or OperationKind.InService && operation.Subject == machine,
+        operation => operation.Kind == OperationKind.InService);
+
     /// <param name="subject">That of the move or the release.</param>
     public static Reversal OfPin(ClusterStatus before, string group, string subject) => new(before,
         operation => operation.Kind is OperationKind.Move or OperationKind.Release && operation.Subject.Split(" → ")[0] == group,

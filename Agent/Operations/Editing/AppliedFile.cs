@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Editing;
@@ -70,10 +71,15 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
         }
     }
 
-    /// <summary>An edit of the whole document can return a node by accident, as when an older text is pasted over it.</summary>
-    public static IEnumerable<ValidationProblem> Returned(ClusterTopology meant, ClusterTopology current) => meant.Nodes
-        .Where(node => node.OutOfService is null && ServiceEdits.RecordOf(current, node.Name) is not null)
-        .Select(node => Warning(OperationKind.InService, $"This change returns {node.Name} to service. Check that its repair is done."));
+    /// <summary>An edit of the whole document can return a machine by accident, as when an older text is pasted over it.</summary>
+    public static IEnumerable<ValidationProblem> Returned(ClusterTopology meant, ClusterTopology current)
+    {
+        var nodes = meant.Nodes.Where(node => node.OutOfService is null && ServiceEdits.RecordOf(current, node.Name) is not null);
+        var servers = ServerMachines.Of(current).All.Where(machine => machine is { IsNode: false, IsDrained: true })
+            .Where(machine => ServerMachines.Of(meant).At(machine.Address.ToString()) is { IsDrained: false });
+        return nodes.Select(node => node.Name).Concat(servers.Select(machine => machine.Name))
+            .Select(name => Warning(OperationKind.InService, $"This change returns {name} to service. Check that its repair is done."));
+    }
 
     private static ClusterTopology WithNodeAsSet(ClusterTopology topology, Node written, JsonElement entry)
     {

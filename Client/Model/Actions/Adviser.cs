@@ -41,8 +41,7 @@ public static class Adviser
     public static Advice Of(ClusterStatus status, OperationRequest request, DateTimeOffset now) => request.Kind switch
     {
         OperationKind.Standby or OperationKind.Maintenance => OfNode(status, request, now, Grade.Told, quiet: request.Kind == OperationKind.Standby ? Grade.AtOnce : Grade.Told),
-        OperationKind.OutOfService or OperationKind.InService =>
-            new Advice(Grade.Told, request.Kind, request.Node ?? "", Data(("node", request.Node ?? ""))),
+        OperationKind.OutOfService or OperationKind.InService => OfMachine(status, request.Kind, request.Node ?? ""),
         OperationKind.Fence or OperationKind.ConfirmFenced => OfNode(status, request with { Node = request.Target }, now, Grade.Typed, Grade.Typed),
         _ when IsRelease(request) => new Advice(Grade.Told, "release", request.Group ?? "", Data(("group", request.Group ?? ""))),
         OperationKind.Move or OperationKind.Restart => OfGroup(status, request, now),
@@ -51,6 +50,12 @@ public static class Adviser
             new Advice(Grade.Told, request.Kind, status.Cluster.Name, Data()),
         _ => new Advice(Grade.AtOnce, request.Kind, request.Node ?? request.Group ?? request.RealServer ?? request.Service ?? status.Cluster.Name, Data()),
     };
+
+    private static Advice OfMachine(ClusterStatus status, string kind, string name)
+    {
+        var isNode = status.Topology.Nodes.Any(node => node.Name == name);
+        return new Advice(Grade.Told, isNode ? kind : kind + "-server", name, Data(("node", name)));
+    }
 
     private static Advice OfNode(ClusterStatus status, OperationRequest request, DateTimeOffset now, Grade holding, Grade quiet)
     {

@@ -1,6 +1,8 @@
 using ClusterPortal.Client.Model.Map;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Actions;
 
@@ -23,6 +25,23 @@ internal static class Offers
         if (status.Topology.FenceDevices.Any(device => device.Nodes.Contains(node.Name, StringComparer.Ordinal)))
             yield return new(OperationKind.Fence, Target: node.Name);
         yield return new(OperationKind.ConfirmFenced, Target: node.Name);
+    }
+
+    /// <summary>For the whole machine of a real server. Null: the topology does not have it.</summary>
+    /// <param name="remote">As address:port.</param>
+    public static OperationRequest? ForMachine(ClusterTopology topology, string remote)
+    {
+        if (ServerMachines.Of(topology).At(remote) is not { } machine)
+            return null;
+        return new(IsOutOfService(topology, machine.Name) ? OperationKind.InService : OperationKind.OutOfService, Node: machine.Name);
+    }
+
+    /// <param name="name">Of a node, or of a machine without an agent.</param>
+    public static bool IsOutOfService(ClusterTopology topology, string name)
+    {
+        if (topology.Nodes.FirstOrDefault(node => node.Name == name) is { } declared)
+            return declared.OutOfService is not null;
+        return ServerMachines.Of(topology).Called(name) is [{ IsDrained: true }];
     }
 
     /// <summary>With a move to the two best other nodes. The table of candidates offers the rest.</summary>

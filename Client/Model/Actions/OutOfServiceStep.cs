@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model.Actions;
 
-/// <summary>One of the three things that out-of-service does, in figures of now.</summary>
+/// <summary>One of the things that out-of-service does, in figures of now.</summary>
 /// <param name="Key">Names its title; with <c>_Text</c>, the sentence below it.</param>
 internal sealed record OutOfServiceStep(string Key, IReadOnlyDictionary<string, string> Data)
 {
@@ -16,17 +16,22 @@ internal sealed record OutOfServiceStep(string Key, IReadOnlyDictionary<string, 
         _ => "bell-off",
     };
 
-    /// <summary>The drain comes before the move, as in the action.</summary>
-    public static IReadOnlyList<OutOfServiceStep> All(ClusterStatus status, string node, DateTimeOffset now) =>
-        [Drain(status, node, now), Move(status, node, now), Of("Leave_Silence", ("minutes", Number(ActionDefaults.SilenceMinutes)))];
+    /// <summary>The drain comes before the move, as in the action. A real server without an agent is only drained.</summary>
+    public static IReadOnlyList<OutOfServiceStep> All(ClusterStatus status, string node, DateTimeOffset now)
+    {
+        var drain = Drain(status, node, now);
+        if (status.Topology.Nodes.All(one => one.Name != node))
+            return [drain];
+        return [drain, Move(status, node, now), Of("Leave_Silence", ("minutes", Number(ActionDefaults.SilenceMinutes)))];
+    }
 
     private static OutOfServiceStep Drain(ClusterStatus status, string node, DateTimeOffset now)
     {
-        var nodes = new ServerNodes(status.Topology);
+        var machines = ServerMachines.Of(status.Topology);
         var servers = (
             from service in ClusterView.Of(status, now).Services
             from server in service.Declared.RealServers
-            where nodes.Of(server) == node
+            where machines.At(server.Address)?.Name == node
             let endpoint = IpvsCompiler.ServerName(service.Declared, server)
             let entry = service.Row?.Destinations.FirstOrDefault(destination => destination.Remote == endpoint)
             select (Service: service.Declared.Name, Connections: (long)(entry?.ActiveConnections ?? 0))).ToList();

@@ -9,7 +9,7 @@ internal static class ShownOperations
     private static readonly TimeSpan AfterARollback = TimeSpan.FromMinutes(15);
 
     public static IEnumerable<ClusterOperation> Of(ClusterStatus status, DateTimeOffset now) =>
-        status.Operations.Where(operation => operation.EndedAt is null).Concat(JustEnded(status, now)).Concat(OfNodesOutOfService(status))
+        status.Operations.Where(operation => operation.EndedAt is null).Concat(JustEnded(status, now)).Concat(OfMachinesOut(status))
             .Concat(RolledBack(status, now)).DistinctBy(operation => operation.Id);
 
     /// <summary>Whoever acts on a node must read the result before switching that node off.</summary>
@@ -30,9 +30,10 @@ internal static class ShownOperations
         .Where(operation => operation.Kind == OperationKind.Apply).OrderByDescending(operation => operation.StartedAt).Take(1)
         .Where(operation => operation.State == OperationState.RolledBack && now - operation.EndedAt < AfterARollback);
 
-    /// <summary>A drain takes minutes, and its user may look away. So the result stays until the node returns.</summary>
-    private static IEnumerable<ClusterOperation> OfNodesOutOfService(ClusterStatus status) => status.Operations
-        .Where(operation => operation.Kind == OperationKind.OutOfService)
-        .Where(operation => status.Topology.Nodes.Any(node => node.Name == operation.Subject && node.OutOfService is not null))
-        .OrderByDescending(operation => operation.StartedAt).DistinctBy(operation => operation.Subject, StringComparer.Ordinal);
+    /// <summary>A drain takes minutes, and its user may look away. So the result stays until the machine returns.</summary>
+    private static IEnumerable<ClusterOperation> OfMachinesOut(ClusterStatus status) => status.Operations
+        .Where(operation => operation.Kind is OperationKind.OutOfService or OperationKind.InService)
+        .Where(operation => Offers.IsOutOfService(status.Topology, operation.Subject))
+        .OrderByDescending(operation => operation.StartedAt).DistinctBy(operation => operation.Subject, StringComparer.Ordinal)
+        .Where(operation => operation is not { Kind: OperationKind.InService, State: OperationState.Done });
 }

@@ -33,8 +33,11 @@ internal static class ServerMarks
             var target = action.Data.GetValueOrDefault("target", "");
             if (verb is OperationKind.Drain or OperationKind.Undrain && target.Split('/') is [var name, var remote] && name == service.Name)
                 yield return new(action.At, verb, service.TitleOf(remote));
-            if (verb is OperationKind.OutOfService or OperationKind.InService && service.Servers.Any(server => server.Name == target))
+            if (verb is OperationKind.OutOfService or OperationKind.InService && HasMachine(service, target))
                 yield return new(action.At, verb, target);
         }
     }
+
+    private static bool HasMachine(ServiceRow service, string name) =>
+        service.Servers.Any(server => server.Name == name) || service.Declared?.RealServers.Any(server => server.Address == name) == true;
 }

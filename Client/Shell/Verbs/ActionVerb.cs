@@ -7,6 +7,7 @@ namespace ClusterPortal.Client.Shell.Verbs;
 internal sealed record ActionVerb(string Kind, string Description, params ActionVerb.Field[] Fields)
 {
     public static readonly Field Node = new("node", "node", "The node.");
+    private static readonly Field Machine = Node with { Description = "A node, or a real server by its name or address." };
     private static readonly Field Target = Node with { Member = "target" };
     private static readonly Field Group = new("group", "group", "The group.");
     private static readonly Field Service = new("service", "service", "The virtual service's name.");
@@ -14,9 +15,9 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
 
     public static IReadOnlyList<ActionVerb> All { get; } =
     [
-        new(OperationKind.OutOfService, "Drain a node's real servers, move its groups, and wait until it can be switched off. "
-            + "A portal also silences its alerts. If a service would stop, nothing changes without --allow stop.", Node),
-        new(OperationKind.InService, "Undo what out-of-service has changed, and wait until the node works again.", Node),
+        new(OperationKind.OutOfService, "Drain a node or real server in all services, move its groups, and wait until it can be "
+            + "switched off. A portal also silences its alerts. If a service would stop, nothing changes without --allow stop.", Machine),
+        new(OperationKind.InService, "Return a node or real server to service, and wait until it works again.", Machine),
         new(OperationKind.Standby, "Move a node's groups away, and wait until they serve elsewhere. The node keeps its vote, and its "
             + "traffic as a real server. What no other node may run stays stopped, unless --allow forbids that.", Node),
         new(OperationKind.Online, "End a node's standby.", Node),
@@ -30,7 +31,7 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
             Group, Node.Optional("Only on this node. Default: wherever it failed or is blocked.")),
         new(OperationKind.Drain, "Send a real server no new connections, and wait until its last one has closed, "
             + "or the service's drainSeconds have passed.", Service, Server),
-        new(OperationKind.Undrain, "Return a drained real server to service.", Service, Server),
+        new(OperationKind.Undrain, "End a real server's drain, and wait until it gets connections.", Service, Server),
         new(OperationKind.Fence, "Fence a node with its fence device.", Target),
         new(OperationKind.ConfirmFenced, "Confirm that a node is powered off. If it is not, shared data can be corrupted.", Target),
         new(OperationKind.RunCheck, "Run a service's health checks now.",

@@ -12,6 +12,9 @@ internal sealed record Finding(string Code, ProblemSeverity Severity, SubjectKin
 
     public string? Item { get; init; }
 
+    /// <value>It stands for these subjects too, so a finding that suspects one of them gets this one as its cause.</value>
+    public IReadOnlyList<string> OtherSubjects { get; init; } = [];
+
     public OperationRequest? Action { get; init; }
 
     /// <value>Null: no report shows when it began.</value>

@@ -5,7 +5,7 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>Runs the rules, links each finding to its causes, dates it, and puts the list in order.</summary>
 internal sealed class ProblemList
 {
-    /// <summary>By key, and those with an item also by the key without it.</summary>
+    /// <summary>By key, by the key without an item, and by the keys of their other subjects.</summary>
     private readonly ILookup<string, Entry> _entries;
 
     /// <summary>Causes before their effects.</summary>
@@ -14,6 +14,8 @@ internal sealed class ProblemList
     private ProblemList(List<Entry> entries) => _entries = entries.Select(e => (e.Finding.Key, Entry: e))
         .Concat(entries.Where(e => e.Finding.Item is not null)
             .Select(e => (Key: ClusterProblem.KeyOf(e.Finding.Code, e.Finding.Subject), Entry: e)))
+        .Concat(entries.SelectMany(e => e.Finding.OtherSubjects,
+            (e, other) => (Key: ClusterProblem.KeyOf(e.Finding.Code, other), Entry: e)))
         .ToLookup(found => found.Key, found => found.Entry, StringComparer.Ordinal);
 
     public static IReadOnlyList<ClusterProblem> Of(ClusterView view)

@@ -33,7 +33,7 @@ internal static class ServiceRules
             .ToLookup(one => one.State, one => one.Found);
         return
         [
-            .. DownServers(view, failed[CheckState.Down].Concat(failed[CheckState.Unknown])),
+            .. DownServers.Of(view, failed[CheckState.Down].Concat(failed[CheckState.Unknown])),
             // One that the active director finds failing is about to be down there too.
             .. failed[CheckState.Up].GroupBy(found => found.Report.Node, StringComparer.Ordinal)
                 .Select(node => Unreachable(view, [.. node])),
@@ -48,42 +48,6 @@ internal static class ServiceRules
             $"{report.Node} cannot use {servers}, which another director can: {KeyedText.OrLegacy(first.Detail)}",
             ProblemRemedies.ReachServers(report.Node))
         { Since = failed.Min(found => view.OnPortalClock(report, found.Check.Since)), Data = [("service", first.Service)] };
-    }
-
-    /// <summary>
-    /// One problem for a server, however many services use it. One that is drained everywhere may be stopped on purpose.
-    /// </summary>
-    private static IEnumerable<Finding> DownServers(ClusterView view, IEnumerable<(NodeReport Report, CheckReport Check)> failed)
-    {
-        var down = failed.GroupBy(found => found.Check.RealServer, StringComparer.Ordinal).ToList();
-        if (down.Count == 0)
-            yield break;
-        var (topology, hosts) = (view.Status.Topology, new ServerNodes(view.Status.Topology));
-        var services = down.SelectMany(server => server).Select(found => found.Check.Service).ToHashSet(StringComparer.Ordinal);
-        var declared = topology.VirtualServices.Where(s => services.Contains(s.Name))
-            .SelectMany(s => s.RealServers.Select(server => (Name: IpvsCompiler.ServerName(s, server), Server: server)))
-            .ToLookup(found => found.Name, found => found.Server, StringComparer.Ordinal);
-        foreach (var server in down)
-        {
-            var (first, used) = (server.First().Check, server.Select(found => found.Check.Service));
-            var isDrained = declared.Contains(server.Key) && declared[server.Key].All(s => s.Drain);
-            var failsSelfTest = first.FailsSelfTest == true;
-            var message = failsSelfTest
-                ? (Sentence)$"Real server {server.Key} of {Some(used)} fails the self-test: {KeyedText.OrLegacy(first.Detail)}"
-                : $"Real server {server.Key} of {Some(used)} is down: {KeyedText.OrLegacy(first.Detail)}";
-            yield return new(ProblemCode.ServerDown, isDrained ? Info : Warning, SubjectKind.RealServer, server.Key,
-                message, failsSelfTest ? ProblemRemedies.PrepareServer : ProblemRemedies.StartServer)
-            {
-                Nodes = [.. server.Select(found => found.Report.Node).Distinct(StringComparer.Ordinal)],
-                Since = server.Min(found => view.OnPortalClock(found.Report, found.Check.Since)),
-                Data = failsSelfTest ? [("service", first.Service), ("reason", OperationKind.SelfTest)] : [("service", first.Service)],
-                Action = failsSelfTest
-                    ? new(OperationKind.SelfTest, Service: first.Service)
-                    : new(OperationKind.RunCheck, Service: first.Service, RealServer: server.Key),
-                Suspects = declared[server.Key].Take(1).Select(hosts.Of).OfType<string>().SelectMany(Absence),
-                EndsWithCause = true,
-            };
-        }
     }
 
     private static IEnumerable<Finding> LostServers(ClusterView view, NodeReport director) =>

@@ -222,7 +222,8 @@ internal static class VerdictRules
     {
         var reason = worst.Data.GetValueOrDefault("reason");
         var alike = view.Problems.Where(p => p.Code == worst.Code && p.Severity == worst.Severity);
-        var servers = ("what", Some(alike.Where(p => p.Data.GetValueOrDefault("reason") == reason).Select(p => p.Subject)));
+        var servers = ("what", Some(alike.Where(p => p.Data.GetValueOrDefault("reason") == reason)
+            .Select(p => p.Data.GetValueOrDefault("machine", p.Subject))));
         return reason == OperationKind.SelfTest
             ? Degraded(worst.Code, servers, ("variant", "server-fails-self-test"))
             : Degraded(worst.Code, servers);

@@ -49,3 +49,9 @@
   gather_facts: false
   serial: 1
   roles: [clusterportal.ha.patch]
+
+- name: Patch and reboot one real server without an agent at a time
+  hosts: clusterportal_real_servers:!clusterportal_nodes
+  become: true
+  serial: 1
+  roles: [clusterportal.ha.patch]

@@ -41,6 +41,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("service", Pair + "services/http", page => page.Locator("canvas").WaitForAsync()),
         new("service-ipvsadm", Pair + "services/http", page => page.Locator("#servers .tabs button").Last.ClickAsync()),
         new("service-drain", Pair + "services/http", DrainSelectedAsync),
+        new("patch-server", "/clusters/large/services/http", TakeServerOutAsync),
         new("service-large", "/clusters/large/services/http"),
         new("connectivity", "/clusters/split/connectivity"),
         new("drift", "/clusters/split/drift"),
@@ -94,6 +95,12 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
     {
         await page.Locator("#servers tbody input").Nth(1).CheckAsync();
         await OpenDialogAsync(page, "#servers > header > .actions > button:not(.primary)");
+    }
+
+    private static async Task TakeServerOutAsync(IPage page)
+    {
+        await page.Locator("#servers tbody [popovertarget]").First.ClickAsync();
+        await OpenDialogAsync(page, "#servers tbody button[title*=out-of-service]");
     }
 
     private static async Task OpenAccountAsync(IPage page)

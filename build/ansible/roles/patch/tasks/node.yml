@@ -4,28 +4,8 @@
     name: clusterportal.ha.common
     tasks_from: healthy
 
-- name: Find the node's name
-  ansible.builtin.import_role:
-    name: clusterportal.ha.common
-    tasks_from: name
-
-- name: Read the cluster's state
-  ansible.builtin.command: "{{ clusterportal_cli }} {{ item }} --output json"
-  loop: [get nodes, get groups, get real-servers, "preview --lose {{ clusterportal_node_name | quote }}", alerts]
-  delegate_to: "{{ clusterportal_cli_host }}"
-  register: clusterportal_before
-  changed_when: false
-  check_mode: false
-
-- name: Refuse a node that is in maintenance
-  ansible.builtin.fail:
-    msg: "The state of {{ clusterportal_node_name }} is {{ clusterportal_state }}. Bring it online, or leave it out with --limit."
-  when: clusterportal_state not in ['online', 'standby']
-
-- name: Refuse a reboot that would cost the quorum
-  ansible.builtin.fail:
-    msg: Without {{ clusterportal_node_name }} the cluster has no quorum. Add a voter first.
-  when: clusterportal_partitions | selectattr('quorate') | length == 0
+- name: Find out what the host is to the cluster
+  ansible.builtin.import_tasks: survey.yml
 
 - name: Silence the node
   ansible.builtin.import_tasks: silence.yml
@@ -67,25 +47,14 @@
       register: clusterportal_now
       until: >-
         clusterportal_now.rc == 0 and clusterportal_node_name in
-        clusterportal_now.stdout | from_json | selectattr('state', 'in', ['online', 'standby']) | map(attribute='name')
+        clusterportal_now.stdout | from_json | selectattr('state', 'in', ['online', 'standby', 'out-of-service']) | map(attribute='name')
       retries: "{{ clusterportal_retries }}"
       delay: 3
       changed_when: false
+      when: clusterportal_own_node | length > 0
 
     - name: Return the node to service
       ansible.builtin.import_tasks: return.yml
-
-    - name: Wait until its real servers get connections
-      ansible.builtin.command: "{{ clusterportal_cli }} get real-servers --output json"
-      register: clusterportal_now
-      until: >-
-        clusterportal_now.rc == 0 and
-        clusterportal_now.stdout | from_json | selectattr('address', 'in', clusterportal_addresses) | selectattr('serving') | length
-        >= clusterportal_servers | selectattr('serving') | length
-      retries: "{{ clusterportal_retries }}"
-      delay: 3
-      changed_when: false
-      when: clusterportal_servers | length > 0
 
     - name: End with a healthy cluster
       ansible.builtin.import_role:
