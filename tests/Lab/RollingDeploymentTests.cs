@@ -41,9 +41,7 @@ public sealed class RollingDeploymentTests(ITestOutputHelper output) : IDisposab
             // As in PairAgents: the lab has one slow processor.
             Wrapper = _ => ["prlimit", "--rtprio=0", "setpriv", "--bounding-set", "-sys_nice", "env", "DOTNET_TieredCompilation=1"],
         };
-        agents.StartAll(Topology());
-        agents.WaitForStatus(1, "2 of 2 votes");
-        agents.WaitForStatus(2, "2 of 2 votes");
+        Form(agents);
         agents.Until(() => Ports.All(port => Request(port).StartsWith("app", StringComparison.Ordinal)), "the VIP does not answer");
         var clients = Ports.Concat(Ports).Concat(Ports).Select(port => new Thread(() => KeepRequesting(port))).ToList();
         clients.ForEach(client => client.Start());
@@ -78,6 +76,18 @@ public sealed class RollingDeploymentTests(ITestOutputHelper output) : IDisposab
     }
 
     private static string AddressOf(string server) => $"192.168.2.{11 + Array.IndexOf(Servers, server)}";
+
+    private static void Form(AgentCluster agents)
+    {
+        File.WriteAllText(agents.PathOf("farm.json"), CanonicalJson.Write(Topology()));
+        agents.Command(1, $"init --node lb1 -f {agents.PathOf("farm.json")}");
+        agents.Start(1);
+        agents.WaitForStatus(1, "lb2 DOWN");
+        agents.Command(2, $"join --node lb2 < {agents.StateOf(1)}/standalone/join-secret");
+        agents.Start(2);
+        agents.WaitForStatus(1, "2 of 2 votes");
+        agents.WaitForStatus(2, "2 of 2 votes");
+    }
 
     private static ClusterTopology Topology() => new()
     {

@@ -24,14 +24,14 @@ public sealed class RealMachineTests(ITestOutputHelper output) : IDisposable
         Assert.Equal("http/app api/app", await DrainedAsync());
         await _user.FailsAsync(7, "no real server is left", "out-of-service", "c");
 
-        cluster.Agents.Run(4, "ip link set eth0 down");
+        cluster.Agents.Run(4, "echo 1 >/proc/sys/net/ipv4/icmp_echo_ignore_all");
         var status = await cluster.UntilAsync(now => now.Problems!.Any(IsOfBothPorts), "both checks of app fail");
         Assert.Equal(ProblemSeverity.Info, Assert.Single(status.Problems!, problem => problem.Code == ProblemCode.ServerDown).Severity);
         using var returning = _user.Start("in-service", "app");
         await returning.PrintedAsync("stays drained while its check fails");
         Assert.Equal("http/app api/app", await DrainedAsync());
 
-        cluster.Agents.Run(4, "ip link set eth0 up");
+        cluster.Agents.Run(4, "echo 0 >/proc/sys/net/ipv4/icmp_echo_ignore_all");
         var returned = await returning.EndAsync();
         Assert.True(returned.Code == 0, returned.ToString());
         Assert.Contains("app gets connections of http, api again.", returned.Out, StringComparison.Ordinal);
@@ -72,7 +72,9 @@ public sealed class RealMachineTests(ITestOutputHelper output) : IDisposable
     {
         await using var cluster = new RealCluster();
         RealServer[] servers = [new() { Name = "app", Address = App }, new() { Name = "c", Address = "10.88.0.3" }];
-        var http = cluster.Topology.VirtualServices[0] with { RealServers = servers };
+        // With direct routing c would answer for the VIP, which the cluster's observer takes for a split-brain.
+        var behindNat = servers.Select(server => server with { Forwarding = ForwardingMethod.Masq });
+        var http = cluster.Topology.VirtualServices[0] with { RealServers = [.. behindNat] };
         cluster.Topology = cluster.Topology with { VirtualServices = [http, http with { Name = "api", Port = 81 }] };
         try
         {
