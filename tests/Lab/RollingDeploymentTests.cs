@@ -66,7 +66,8 @@ public sealed class RollingDeploymentTests(ITestOutputHelper output) : IDisposab
         }
 
         output.WriteLine($"{_answers.Count} requests");
-        Assert.DoesNotContain(_answers, answer => !answer.StartsWith("app", StringComparison.Ordinal));
+        var lost = _answers.Where(answer => !answer.StartsWith("app", StringComparison.Ordinal)).ToList();
+        Assert.True(lost.Count == 0, $"{string.Join('\n', lost)}\n{agents.Logs()}");
     }
 
     public void Dispose()
@@ -138,6 +139,7 @@ public sealed class RollingDeploymentTests(ITestOutputHelper output) : IDisposab
     private string Request(int port)
     {
         using var socket = _network["client"].Do(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
+        var began = DateTime.UtcNow;
         socket.SendTimeout = 10_000; // limits the connect
         socket.ReceiveTimeout = 20_000;
         try
@@ -146,11 +148,13 @@ public sealed class RollingDeploymentTests(ITestOutputHelper output) : IDisposab
             socket.Send("GET /work HTTP/1.0\r\n\r\n"u8);
             using var reader = new StreamReader(new NetworkStream(socket));
             var answer = reader.ReadToEnd();
-            return answer.StartsWith(Answered, StringComparison.Ordinal) ? $"{answer[Answered.Length..]} on {port}" : $"lost: \"{answer}\"";
+            return answer.StartsWith(Answered, StringComparison.Ordinal) ? $"{answer[Answered.Length..]} on {port}" : Lost(answer);
         }
         catch (Exception e) when (e is SocketException or IOException)
         {
-            return $"lost: {e.Message}";
+            return Lost(e.Message);
         }
+
+        string Lost(string why) => $"lost on {port} from {began:HH:mm:ss.fff} to {DateTime.UtcNow:HH:mm:ss.fff}: \"{why}\"";
     }
 }
