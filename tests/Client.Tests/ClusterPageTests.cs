@@ -73,7 +73,7 @@ public sealed class ClusterPageTests : Circuit
         var page = Press(Visit("nodes"), "#nodes tbody tr:first-child", "Standby…");
         Assert.Equal("clusterportal standby lvs-master -c web-pair", page.Find(".cli pre").TextContent);
         var buttons = Visit("services/http").FindAll(SecondServer + " button:not(.more)");
-        Assert.Equal(["Drain", "Check now"], buttons.Select(b => b.TextContent));
+        Assert.Equal(["Drain", "Take out of service…", "Check now"], buttons.Select(b => b.TextContent));
     }
 
     [Fact]
