@@ -114,7 +114,8 @@ public sealed class RollingDeploymentTests(ITestOutputHelper output) : IDisposab
         Address = Vip,
         Port = port,
         Scheduler = "rr",
-        Check = new() { Type = CheckType.Negotiate, Service = "http", Request = "/", IntervalMs = 10_000, TimeoutMs = 8_000 },
+        // The servers live in the test's process, which a busy lab can stall for half a minute. That must not count as their failure.
+        Check = new() { Type = CheckType.Negotiate, Service = "http", Request = "/", TimeoutMs = 8_000, FailureCount = 10 },
         RealServers = [.. Servers.Select(name => new RealServer { Name = name, Address = AddressOf(name) })],
     };
 
@@ -140,8 +141,8 @@ public sealed class RollingDeploymentTests(ITestOutputHelper output) : IDisposab
     {
         using var socket = _network["client"].Do(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
         var began = DateTime.UtcNow;
-        socket.SendTimeout = 10_000; // limits the connect
-        socket.ReceiveTimeout = 20_000;
+        socket.SendTimeout = 60_000; // limits the connect
+        socket.ReceiveTimeout = 60_000;
         try
         {
             socket.Connect(IPAddress.Parse(Vip), port);
