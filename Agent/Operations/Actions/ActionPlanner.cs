@@ -311,5 +311,6 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private static Answer<ActionPlan> Missing(string pointer, Sentence message) => Invalid(pointer, "missing", message);
 
-    internal static Answer<ActionPlan> Invalid(string pointer, string code, Sentence message) => Answers.Not<ActionPlan>(Codes.Invalid, message, [ValidationProblem.Of(pointer, code, message)]);
+    internal static Answer<ActionPlan> Invalid(string pointer, string code, Sentence message) =>
+        Answers.Not<ActionPlan>(Codes.Invalid, message, [ValidationProblem.Of(pointer, code, message)]);
 }

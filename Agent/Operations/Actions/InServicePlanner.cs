@@ -40,7 +40,7 @@ internal sealed class InServicePlanner(ClusterView before, string node)
             .Select(one => DrainProgress.UntilUsed(view, one)).FirstOrDefault(wait => wait is not null);
     }
 
-    /// <summary>A patch may have left a service stopped that only a condition checks. A leader's condition passes on one node only.</summary>
+    /// <summary>A patch may have stopped a service that only a condition checks. A leader's condition passes on one node only.</summary>
     private Sentence? WaitsForConditions(ClusterView view)
     {
         if (IsInStandby(view) || view.ReportOf(node) is not { Membership.Maintenance: false } report)

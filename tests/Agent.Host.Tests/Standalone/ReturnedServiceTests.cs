@@ -18,7 +18,8 @@ public sealed class ReturnedServiceTests : IDisposable
         Pair.Form();
         var running = Pair.PathOf("running-$(hostname)");
         var stop = $"touch {Pair.PathOf("stopping")}; {Gate}; rm -f {running}";
-        Pair.Command(1, $"apply --allow interruption -f {WithProgram($"touch {running}", stop, $"test -e {running}", "takeover: timeout")}");
+        var file = WithProgram($"touch {running}", stop, $"test -e {running}", "takeover: timeout");
+        Pair.Command(1, $"apply --allow interruption -f {file}");
 
         InBackground(1, "out-of-service");
         Pair.Until(() => File.Exists(Pair.PathOf("stopping")), "the program is not stopped");
@@ -76,7 +77,8 @@ public sealed class ReturnedServiceTests : IDisposable
         var marker = Pair.PathOf("up-$(hostname)");
         File.WriteAllText(Pair.PathOf("up-a"), "");
         File.WriteAllText(Pair.PathOf("up-b"), "");
-        Pair.Command(1, $$"""edit --add '/groups/vip/conditions={"name":"up","kind":"script","command":["sh","-c","test -e {{marker}}"]}'""");
+        var added = $$"""{"name":"up","kind":"script","command":["sh","-c","test -e {{marker}}"]}""";
+        Pair.Command(1, $"edit --add '/groups/vip/conditions={added}'");
 
         Assert.StartsWith("move vip: Nothing has moved.", LastLine(1, "move vip"));
         Assert.Equal("out-of-service b: done", LastLine(1, "out-of-service b"));
