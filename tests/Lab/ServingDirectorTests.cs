@@ -109,7 +109,8 @@ public sealed class ServingDirectorTests : IDisposable
         _agents.Order(First, "restart");
         _agents.WaitForStarts(First, 3);
         var restarted = DateTimeOffset.UtcNow;
-        _agents.Until(() => CheckOfSecondServer().At > restarted.AddSeconds(8), "r2 is not checked for longer than a self-test takes");
+        _agents.Until(() => _agents.TryReport(First)?.Checks is [_, var second] && second.At > restarted.AddSeconds(8),
+            "r2 is not checked for longer than a self-test takes");
         Assert.Equal(added, _agents.Events(First, EventKind.ServerAdded));
         Assert.Equal(["r1", "r1"], _network["client"].Ask(Cluster.Vip, 80, 2));
     }

@@ -144,6 +144,8 @@ public sealed partial class Director : IAsyncDisposable
         FollowChecks();
         _readiness.Follow(Services, hasSync: Kind == TableKind.Kernel);
         _forwarding.Follow(topology, _declared, LeaseClock.Now);
+        if (_hasTable)
+            KeepTemplateExpiry(); // a revision may end one server's drain and give another weight 0
         Refresh();
         MatchRemovedServers();
         Look();
