@@ -48,7 +48,7 @@ internal sealed class ServerMachines
     public IReadOnlyList<ServerMachine> Called(string given)
     {
         if (_addressesByName.Contains(given))
-            return [.. _addressesByName[given].Select(address => _byAddress[address]).DistinctBy(machine => machine.Name)];
+            return [.. _addressesByName[given].Select(address => _byAddress[address]).DistinctBy(one => one.Name, StringComparer.Ordinal)];
         // IPAddress reads a mistyped 192.0.2 as 192.0.0.2.
         var isWhole = given.Count(letter => letter == '.') == 3 || given.Count(letter => letter == ':') > 1;
         return isWhole && At(given) is { } machine ? [machine] : [];

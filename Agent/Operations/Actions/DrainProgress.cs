@@ -67,8 +67,9 @@ internal static class DrainProgress
                 : $"{unused.Name} is not drained, but gets no connections: its weight is 0, or its check is off.";
         }
 
+        var services = used.Select(one => one.Service.Name).Distinct(StringComparer.Ordinal);
         if (used.Count > 0)
-            yield return $"{name} gets connections of {ActionPlanner.Some(used.Select(one => one.Service.Name).Distinct())} again.";
+            yield return $"{name} gets connections of {ActionPlanner.Some(services)} again.";
     }
 
     /// <summary>The reporting directors that get the service's clients. An active-active group has several.</summary>

@@ -42,7 +42,8 @@ internal static class NamedMachine
 
     private static Answer<ActionPlan> Unknown(string given, ClusterTopology topology)
     {
-        var names = topology.Nodes.Select(node => node.Name).Union(ServerMachines.Of(topology).All.Select(machine => machine.Name));
+        var machines = ServerMachines.Of(topology).All.Select(machine => machine.Name);
+        var names = topology.Nodes.Select(node => node.Name).Union(machines, StringComparer.Ordinal);
         return ActionPlanner.Invalid("/node", "unknown-node",
             $"Cluster \"{topology.Name}\" has no node or real server \"{given}\". It has: {ActionPlanner.Some(names)}.");
     }

@@ -63,7 +63,9 @@ internal sealed class DownServers(ClusterView view)
             return ports[0];
         var alerted = (view.Status.Alerts?.Open ?? []).Where(alert => alert.Kind == ProblemCode.ServerDown).Select(alert => alert.Subject);
         var known = (view.Status.Problems ?? []).Where(one => one.Code == ProblemCode.ServerDown).Select(one => one.Subject);
-        return ports.Find(port => alerted.Contains(port.Endpoint)) ?? ports.Find(port => known.Contains(port.Endpoint)) ?? ports[0];
+        return ports.Find(port => alerted.Contains(port.Endpoint, StringComparer.Ordinal))
+            ?? ports.Find(port => known.Contains(port.Endpoint, StringComparer.Ordinal))
+            ?? ports[0];
     }
 
     private static Sentence Message(DownPort lead, List<DownPort> ports)

@@ -52,7 +52,8 @@ public sealed class RealMachineTests(ITestOutputHelper output) : IDisposable
         }
 
         var kinds = (await _user.JsonAsync("get", "operations")).AsArray().Select(operation => $"{operation!["kind"]}");
-        Assert.Equal(["in-service", "out-of-service"], kinds.Where(kind => kind is not ("move" or "release")).Distinct());
+        var ofRole = kinds.Where(kind => kind is not ("move" or "release"));
+        Assert.Equal(["in-service", "out-of-service"], ofRole.Distinct(StringComparer.Ordinal));
 
         await _user.OkAsync("drain", "api", "app");
         await PlayAsync("app", App);
