@@ -29,7 +29,7 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
     /// <value>Null: it gets no answer now.</value>
     public string? Node => _server?.Name;
 
-    /// <value>Its VIP answers, but on a director whose checks all fail. Placement does not look at health checks.</value>
+    /// <value>Its VIP answers, but on a director whose checks all fail. Like those of 0.6.0, a simulated one does not yield.</value>
     public Func<bool> IsOnFaultyDirector { get; init; } = () => false;
 
     /// <value>In one of the last two revisions.</value>

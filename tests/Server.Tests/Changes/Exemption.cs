@@ -10,8 +10,9 @@ internal sealed record Exemption(string Name, string Limit)
     public static readonly Exemption FencedAgain =
         new("an absent node is fenced again", "fences an absent node again after each initdead");
     public static readonly Exemption LostStandby = new("a rollback for a group's standby", "a node can no longer run an edited group");
-    public static readonly Exemption FaultyDirector = new("a service is on a director without servers", "does not look at health checks");
-    public static readonly Exemption HiddenFault = new("no edit that hides failing checks", "a check of the type `on`");
+    public static readonly Exemption FaultyDirector =
+        new("a service is on a director without servers, which does not yield here", "only while all running directors are 0.7.0");
+    public static readonly Exemption HiddenFault = new("no edit that hides failing checks", "check of the type `on`");
     public static readonly Exemption TroubledGroup = new("no typo in groups tied to a critical problem", "judges only new problems");
     public static readonly Exemption Unmanaged = new("a client or move depends on an unmanaged group", "neither starts nor moves");
     public static readonly Exemption NoSurvivor = new("no power loss that ends quorum", "unless the remaining nodes have quorum");
