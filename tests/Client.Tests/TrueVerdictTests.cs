@@ -2,6 +2,7 @@ using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Tests;
 
@@ -32,7 +33,9 @@ public sealed class TrueVerdictTests : Circuit
     [Fact]
     public void A_pin_and_a_standby_are_told_apart()
     {
-        Assert.Equal("warn on-standby move", Of(OnBackup("move", new("lvs-master", "possible", 100, "lower-score"))));
+        var pinned = OnBackup("move", new("lvs-master", "possible", 100, "lower-score"));
+        var failsBack = pinned.Topology with { Failback = new() { Mode = FailbackMode.On } };
+        Assert.Equal("warn on-standby move", Of(pinned with { Topology = failsBack }));
         Assert.Equal("warn on-standby standby", Of(OnBackup("preferred", new("lvs-master", "ruled-out", null, "standby"))
             .With("lvs-master", r => r with { Membership = r.Membership with { Standby = true } })));
     }

@@ -59,18 +59,16 @@ internal static class DrainProgress
     /// <summary>The state of servers whose drains have ended, once nothing is waited for.</summary>
     public static IEnumerable<Sentence> Reached(ClusterView view, string name, IReadOnlyList<ServiceServer> servers)
     {
-        var used = servers.Where(one => IsCandidate(one) && Rows(view, one).Count > 0).ToList();
-        foreach (var unused in servers.Except(used))
-        {
-            yield return IsCandidate(unused)
-                ? (Sentence)$"{unused.Name} is not drained, but no reporting director has its service."
-                : $"{unused.Name} is not drained, but gets no connections: its weight is 0, or its check is off.";
-        }
-
-        var services = used.Select(one => one.Service.Name).Distinct(StringComparer.Ordinal);
-        if (used.Count > 0)
-            yield return $"{name} gets connections of {ActionPlanner.Some(services)} again.";
+        var used = servers.Where(one => IsUsed(view, one)).ToList();
+        if (used.Count == 0)
+            return servers.Skip(1).Select(WhyUnused);
+        var services = ActionPlanner.Some(used.Select(one => one.Service.Name).Distinct(StringComparer.Ordinal));
+        return servers.Except(used).Select(WhyUnused).Append($"{name} gets connections of {services} again.");
     }
+
+    /// <summary>Null: one of these servers gets connections. Otherwise <see cref="Reached"/> tells of all but the first.</summary>
+    public static Sentence? Shortfall(ClusterView view, IReadOnlyList<ServiceServer> servers) =>
+        servers.Count == 0 || servers.Any(one => IsUsed(view, one)) ? null : WhyUnused(servers[0]);
 
     /// <summary>The reporting directors that get the service's clients. An active-active group has several.</summary>
     public static List<NodeReport> Directors(ClusterView view, ServiceServer one)
@@ -79,6 +77,12 @@ internal static class DrainProgress
             return [];
         return IsActiveActive(view, one) ? [.. GroupOf(view, one)!.Owners.Select(view.ReportOf).OfType<NodeReport>()] : [first];
     }
+
+    private static bool IsUsed(ClusterView view, ServiceServer one) => IsCandidate(one) && Rows(view, one).Count > 0;
+
+    private static Sentence WhyUnused(ServiceServer unused) => IsCandidate(unused)
+        ? (Sentence)$"{unused.Name} is not drained, but no reporting director has its service."
+        : $"{unused.Name} is not drained, but gets no connections: its weight is 0, or its check is off.";
 
     private static bool IsCandidate(ServiceServer one) => ServerHealth.Candidates(one.Service).Contains(one.Server);
 

@@ -30,7 +30,8 @@ internal sealed class MachinePlanner(ClusterView before, ServerMachine machine)
             Change = topology => ServiceEdits.Drain(topology, ServersIn(topology).Select(one => one.Name)),
             Withdrawal = now => FirstOf(now, one => Withdrawals.OfDrain(now, one.Name)),
             WaitsFor = now => WaitsForTables(now, DrainProgress.UntilUnused),
-            Findings = now => [Unused(now.Topology)],
+            Findings = now => ServingNamesake(now.Topology) is null ? [$"{_name} can be switched off."] : [],
+            Shortfall = now => ServingNamesake(now.Topology),
             ThroughWithin = longestDrain + ActionPlan.UsuallyThroughWithin,
             Note = EarlierDrains(),
         };
@@ -66,6 +67,7 @@ internal sealed class MachinePlanner(ClusterView before, ServerMachine machine)
         Withdrawal = now => ServersIn(now.Topology).Any(one => one.Server.Drain) ? TakenOutAgain() : null,
         WaitsFor = now => WaitsForTables(now, DrainProgress.UntilUsed),
         Findings = now => DrainProgress.Reached(ClusterView.Of(now), _name, ServersIn(now.Topology)),
+        Shortfall = now => DrainProgress.Shortfall(ClusterView.Of(now), ServersIn(now.Topology)),
     };
 
     private Sentence TakenOutAgain() => $"{_name} was taken out of service again.";
@@ -83,12 +85,12 @@ internal sealed class MachinePlanner(ClusterView before, ServerMachine machine)
     }
 
     /// <summary>A machine with two addresses, such as one for IPv6, counts as two. Only a shared name hints at that.</summary>
-    private Sentence Unused(ClusterTopology topology)
+    private Sentence? ServingNamesake(ClusterTopology topology)
     {
         var machines = ServerMachines.Of(topology);
         var names = machine.Servers.Select(server => server.Name).OfType<string>();
         if (names.SelectMany(machines.Called).FirstOrDefault(other => !other.IsDrained) is not { } namesake)
-            return $"{_name} can be switched off.";
+            return null;
         return $"{_name} gets no connections, but {namesake.Name} has the same name and is in service. "
             + $"If both are one machine, take that out too before you switch it off.";
     }

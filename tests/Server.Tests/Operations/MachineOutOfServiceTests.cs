@@ -142,7 +142,7 @@ public sealed class MachineOutOfServiceTests
         Assert.Equal($"Real servers at several addresses are called \"app17\": {App17}, 2001:db8::17. Give the address instead.",
             Answer(Out, "app17", Status(topology)).Error?.Message);
         Assert.StartsWith($"{App17} gets no connections, but 2001:db8::17 has the same name",
-            $"{plan.Findings(Status(plan.Change!(topology))).Last()}", StringComparison.Ordinal);
+            $"{plan.Shortfall(Status(plan.Change!(topology)))}", StringComparison.Ordinal);
     }
 
     [Fact]
