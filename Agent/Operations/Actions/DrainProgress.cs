@@ -63,7 +63,7 @@ internal static class DrainProgress
         if (used.Count == 0)
             return servers.Skip(1).Select(WhyUnused);
         var services = ActionPlanner.Some(used.Select(one => one.Service.Name).Distinct(StringComparer.Ordinal));
-        return servers.Except(used).Select(WhyUnused).Append($"{name} gets connections of {services} again.");
+        return servers.Except(used).Select(WhyUnused).Append((Sentence)$"{name} gets connections of {services} again.");
     }
 
     /// <summary>Null: one of these servers gets connections. Otherwise <see cref="Reached"/> tells of all but the first.</summary>
