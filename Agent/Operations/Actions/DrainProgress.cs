@@ -75,8 +75,11 @@ internal static class DrainProgress
     {
         if (ServiceOf(view, one)?.Director is not { } first)
             return [];
-        return IsActiveActive(view, one) ? [.. GroupOf(view, one)!.Owners.Select(view.ReportOf).OfType<NodeReport>()] : [first];
+        return IsActiveActive(view, one) ? [.. GroupOf(view, one.Service)!.Owners.Select(view.ReportOf).OfType<NodeReport>()] : [first];
     }
+
+    public static GroupView? GroupOf(ClusterView view, VirtualService service) =>
+        IpvsCompiler.Holders(view.Status.Topology).GetValueOrDefault(service.Name) is { } holder ? view.Group(holder.Name) : null;
 
     private static bool IsUsed(ClusterView view, ServiceServer one) => IsCandidate(one) && Rows(view, one).Count > 0;
 
@@ -86,10 +89,8 @@ internal static class DrainProgress
 
     private static bool IsCandidate(ServiceServer one) => ServerHealth.Candidates(one.Service).Contains(one.Server);
 
-    private static bool IsActiveActive(ClusterView view, ServiceServer one) => GroupOf(view, one)?.Enabled.IsActiveActive() == true;
-
-    private static GroupView? GroupOf(ClusterView view, ServiceServer one) =>
-        IpvsCompiler.Holders(view.Status.Topology).GetValueOrDefault(one.Service.Name) is { } holder ? view.Group(holder.Name) : null;
+    private static bool IsActiveActive(ClusterView view, ServiceServer one) =>
+        GroupOf(view, one.Service)?.Enabled.IsActiveActive() == true;
 
     private static ServiceView? ServiceOf(ClusterView view, ServiceServer one) =>
         view.Services.FirstOrDefault(service => service.Declared.Name == one.Service.Name);

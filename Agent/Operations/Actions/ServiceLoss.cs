@@ -45,11 +45,13 @@ internal sealed class ServiceLoss(Reserves reserves, string? node)
             return null;
         if (group.Declared.OnEveryMember)
             return OfClone(view, group);
-        if (group.Plan is not { Target: null })
-            return null;
-        var failed = Reserves.Unavailable(group).FirstOrDefault(other => other.Node != node && IsReserve(view, group, other.Node));
-        return failed is null ? null : (Sentence)$"{group.Name} runs nowhere, because {Exclusions.Describe(failed)}";
+        return group.Plan is { Target: null } && FailedReserve(view, group) is { } failed
+            ? (Sentence)$"{group.Name} runs nowhere, because {Exclusions.Describe(failed)}"
+            : null;
     }
+
+    private CandidateReport? FailedReserve(ClusterView view, GroupView group) =>
+        Reserves.Unavailable(group).FirstOrDefault(other => other.Node != node && IsReserve(view, group, other.Node));
 
     private Sentence? OfClone(ClusterView view, GroupView group)
     {
@@ -70,10 +72,23 @@ internal sealed class ServiceLoss(Reserves reserves, string? node)
 
     private Sentence? OfService(ClusterView view, ServiceView service)
     {
-        if (_servers.Count == 0 || service.Outage(view.Status.Cluster.Revision) is null)
+        if (service.Outage(view.Status.Cluster.Revision) is null)
             return null;
         var declared = ServerHealth.Candidates(service.Declared).Select(server => new ServiceServer(service.Declared, server));
-        var failed = declared.FirstOrDefault(one => _servers.Contains(one.Name));
-        return failed is null ? null : (Sentence)$"{service.Declared.Name} has no real server left, because {failed.Endpoint} has failed";
+        if (declared.FirstOrDefault(one => _servers.Contains(one.Name)) is { } failed)
+            return $"{service.Declared.Name} has no real server left, because {failed.Endpoint} has failed";
+        return HasOnlyCutOffDirector(view, service)
+            ? (Sentence)$"{service.Declared.Name} is on {service.Director!.Node}, which reaches no real server"
+            : null;
+    }
+
+    /// <summary>The director that was to take over has failed, and the one that is left lacks the servers that this node reaches.</summary>
+    private bool HasOnlyCutOffDirector(ClusterView view, ServiceView service)
+    {
+        if (node is null || service.Director!.Node == node || DrainProgress.GroupOf(view, service.Declared) is not { } group)
+            return false;
+        var health = view.HealthOn(node, service.Declared.Name);
+        return IsReserve(view, group, node, mayBeInStandby: true) && FailedReserve(view, group) is not null
+            && ServerHealth.Candidates(service.Declared).Any(server => health.StateOf(service.Declared, server) == CheckState.Up);
     }
 }

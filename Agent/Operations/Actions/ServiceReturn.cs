@@ -17,7 +17,7 @@ internal static class ServiceReturn
         return new(node)
         {
             Change = topology => ServiceEdits.Return(topology, node),
-            WaitsFor = now => WaitsForServers(now, drained) ?? WaitsForGroups(ClusterView.Of(now), node, groups),
+            WaitsFor = now => WaitsForGroups(ClusterView.Of(now), node, groups) ?? WaitsForServers(now, drained),
             Failure = now => WaitsForOperator(ClusterView.Of(now), groups),
             ThroughWithin = relocation.Within,
             Afterwards = (now, hasFailed) => hasFailed ? null : MoveBack(ClusterView.Of(now), node, groups),
@@ -31,14 +31,16 @@ internal static class ServiceReturn
         WaitsFor = now => WaitsForServers(now, servers),
     };
 
-    private static Sentence? WaitsForServers(ClusterStatus now, IReadOnlyList<string> servers) => ActionPlanner.Unapplied(now)
-        ?? ServiceServer.All(now.Topology).Where(one => servers.Contains(one.Name, StringComparer.Ordinal))
+    private static Sentence? WaitsForServers(ClusterStatus now, IReadOnlyList<string> servers) =>
+        ServiceServer.All(now.Topology).Where(one => servers.Contains(one.Name, StringComparer.Ordinal))
             .Select(one => DrainProgress.UntilUsed(ClusterView.Of(now), one)).FirstOrDefault(wait => wait is not null);
 
     private static Sentence? WaitsForGroups(ClusterView view, string node, IReadOnlyList<string> groups)
     {
         if (!view.IsReporting(node))
             return $"{node} is not reporting";
+        if (view.ReportOf(node)!.RevisionNumber < view.Status.Cluster.Revision)
+            return $"{node} has not applied the revision yet";
         return Down(view, groups).Select(group => (Sentence)$"{group.Name} does not serve again yet").FirstOrDefault();
     }
 
@@ -67,6 +69,8 @@ internal static class ServiceReturn
         if (group is not { Owners: [var owner], Declared.OnEveryMember: false } || owner == node)
             return false;
         return DeliveryProgress.Fault(view, group, owner) is not null
-            || view.Served.All.Any(one => one.Group == group.Name && one.State == ServedState.NotServed);
+            || view.Served.All.Any(one => one.Group == group.Name && one.State == ServedState.NotServed)
+            || view.Services.Where(one => one.Outage(view.Status.Cluster.Revision) is not null)
+                .Any(one => DrainProgress.GroupOf(view, one.Declared) == group);
     }
 }

@@ -37,12 +37,18 @@ internal sealed class OtherCauses(ClusterView before, TopologyPlan plan, Cluster
     /// <summary>It waits for proof that a lost node is off, or none of the nodes that could run it before is left.</summary>
     private bool IsStranded(GroupView group)
     {
+        if (HasFailedSince(group))
+            return false;
         if (now.Group(group.Name)?.Plan?.WaitingFor == WaitReasons.Fencing)
             return true;
         var faulty = group.Unfit.Select(candidate => candidate.Node).ToHashSet(StringComparer.Ordinal);
         var allowed = (group.Plan?.Candidates ?? []).Where(c => c.Reason is not (ExclusionReason.NoRole or ExclusionReason.NotPreferred));
         return !allowed.Select(candidate => candidate.Node).Where(node => !faulty.Contains(node)).Concat(group.Owners).Any(IsLeft);
     }
+
+    /// <summary>A node that is left has tried it, so it does not lack a node.</summary>
+    private bool HasFailedSince(GroupView group) => (now.Group(group.Name)?.Reports ?? []).Any(on =>
+        on.Report.FailCount > group.Reports.Where(earlier => earlier.Node == on.Node).Sum(earlier => earlier.Report.FailCount));
 
     private bool IsLeft(string node)
     {

@@ -70,6 +70,11 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     public void A_seed_with_all_fields_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.Failure(seed, Mutant.None));
 
     [Theory]
+    [InlineData(566)] // the successor is lost, and the director that is left reaches no real server
+    [InlineData(655)] // the only node that is left was unfit before, and now fails the broken start
+    public void A_patch_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.FailureOfPatch(seed, log: null, _exemptions));
+
+    [Theory]
     [MemberData(nameof(Mutants))]
     [Trait("Suite", "extended")]
     public void Random_runs_catch_a_fault_that_is_put_back(string mutant)

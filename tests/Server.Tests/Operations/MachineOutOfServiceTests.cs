@@ -105,7 +105,7 @@ public sealed class MachineOutOfServiceTests
         Assert.IsType<ActionStep.Done>(plan.Next(Status(Whole)));
         Assert.Equal($"{App17}:8001 gets connections of s1 again.", $"{plan.Findings(Status(Whole)).Last()}");
         Assert.IsType<ActionStep.Done>(plan.Next(Status(weightless)));
-        Assert.Contains("gets no connections: its weight is 0", $"{plan.Findings(Status(weightless)).Last()}", StringComparison.Ordinal);
+        Assert.Contains("gets no connections: its weight is 0", $"{plan.Shortfall(Status(weightless))}", StringComparison.Ordinal);
         Assert.IsType<ActionStep.Withdrawn>(plan.Next(Status(Left)));
     }
 
@@ -169,7 +169,8 @@ public sealed class MachineOutOfServiceTests
 
     private static NodeReport WithConnection(NodeReport report, string service)
     {
-        ServiceReport Busy(ServiceReport row) => row with { Destinations = [row.Destinations[0] with { ActiveConnections = 1 }] };
+        ServiceReport Busy(ServiceReport row) =>
+            row with { Destinations = [row.Destinations[0] with { ActiveConnections = 1 }, .. row.Destinations.Skip(1)] };
         var rows = report.Table.Services.Select(row => row.Name == service ? Busy(row) : row);
         return report with { Table = report.Table with { Services = [.. rows] } };
     }
