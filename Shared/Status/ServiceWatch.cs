@@ -27,6 +27,7 @@ public sealed class ServiceWatch
     private readonly TopologyPlan _plan;
     private readonly long _revision;
     private readonly HashSet<string> _known;
+    private readonly List<ExpectedAnswer> _expected = [];
     private HarmBaseline? _baseline;
     private AnswerWatch? _answers;
     private HarmWatch? _watch;
@@ -82,8 +83,8 @@ public sealed class ServiceWatch
         _heardAt = age;
         var isFollowed = now.Status.Cluster.Revision > _revision;
         var isDisturbed = !IsRepair && (isFollowed || silent.Count > 0);
-        Excuse(isDisturbed ? new OtherCauses(_before, _plan, now, isFollowed).Stops() : []);
-        var result = Judge(now, age);
+        var otherStops = isDisturbed ? new OtherCauses(_before, _plan, now, isFollowed).Stops() : [];
+        var result = Judge(BaselineWithout(otherStops, now), now, age);
         return isDisturbed && result == ServiceResult.Confirmed ? ServiceResult.Unknown : result;
     }
 
@@ -98,27 +99,28 @@ public sealed class ServiceWatch
     private static string KeyOf(ClusterProblem problem) =>
         $"{problem.Severity} {ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item)}";
 
-    /// <summary>The judge starts anew whenever the stops change that it must not blame on this change.</summary>
-    private void Excuse(List<Impact> stops)
+    /// <summary>The watch goes on when the other stops change, because a loss that is none of them has lasted all the while.</summary>
+    /// <param name="otherStops">Those that must not be blamed on this change.</param>
+    private HarmBaseline BaselineWithout(List<Impact> otherStops, ClusterView now)
     {
-        if (stops.SequenceEqual(_otherStops))
-            return;
-        _otherStops = stops;
-        _baseline = null;
-        _answers = null;
-        _watch = null;
-        _relapses = 0;
+        if (_baseline is not null && otherStops.SequenceEqual(_otherStops))
+            return _baseline;
+        _otherStops = otherStops;
+        var excusing = _plan with { Impacts = [.. _plan.Impacts, .. otherStops] };
+        _baseline = HarmBaseline.OfPlan(_before, now.Status.Topology, excusing, _revision);
+        _expected.Clear();
+        _expected.AddRange(_baseline.Answers);
+        return _baseline;
     }
 
-    private ServiceResult? Judge(ClusterView now, TimeSpan age)
+    private ServiceResult? Judge(HarmBaseline baseline, ClusterView now, TimeSpan age)
     {
         var topology = now.Status.Topology;
         var isAffected = IsRepair || SettlingTimes.NeedsAnswers(_plan);
-        _baseline ??= HarmBaseline.OfPlan(_before, topology, _plan with { Impacts = [.. _plan.Impacts, .. _otherStops] }, _revision);
-        _answers ??= new AnswerWatch(_baseline.Answers, _ => isAffected);
+        _answers ??= new AnswerWatch(_expected, _ => isAffected);
         _watch ??= new HarmWatch(_answers);
 
-        var judge = new Harm(_baseline, ScopeOf(now, age), now);
+        var judge = new Harm(baseline, ScopeOf(now, age), now);
         _findings = judge.Findings();
         var losses = _findings.FindAll(finding => finding.Loss == Loss.Service);
         if (_watch.WellSince is not null && losses.Exists(loss => loss.FollowsFailure))
@@ -126,7 +128,7 @@ public sealed class ServiceWatch
         _watch.Note(judge, losses, now, age);
 
         var keepsDying = _relapses > 1;
-        var grace = IsRepair ? LongestRepair : SettlingTimes.Grace(topology, _plan, _baseline.Kept.DownIn(now));
+        var grace = IsRepair ? LongestRepair : SettlingTimes.Grace(topology, _plan, baseline.Kept.DownIn(now));
         if (keepsDying || _watch.HasLasted(grace))
             return ServiceResult.Lost;
         var isQuiet = age - _watch.WellSince >= SettlingTimes.Quiet(topology, _plan);
