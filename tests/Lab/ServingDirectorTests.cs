@@ -72,7 +72,7 @@ public sealed class ServingDirectorTests : IDisposable
         AwaitFailedChecks(First, times: 12);
         StopServers();
         AwaitFailedChecks(Second, times: 12);
-        Assert.Empty(_agents.Events(Second, EventKind.GroupStopped));
+        Assert.True(_agents.Events(Second, EventKind.GroupStopped).Count == 0, $"the group has left d2\n{_agents.Logs()}");
 
         Array.ForEach(Reals, StartServer);
         Route("del", director: First);

@@ -23,9 +23,10 @@ internal sealed record Reserves(IReadOnlyList<string> Nodes, IReadOnlyList<strin
 
     public static string NameOf(GroupView group, string node) => $"{group.Name}/{node}";
 
-    /// <summary>The nodes that their own state rules out, as opposed to the topology or a constraint.</summary>
+    /// <summary>The nodes that their own state rules out. Lost pings count only while another node reaches more.</summary>
     public static IEnumerable<CandidateReport> Unavailable(GroupView group) => (group.Plan?.Candidates ?? [])
-        .Where(candidate => candidate.Reason is ExclusionReason.NotMember or ExclusionReason.StoppedByFailure).Concat(group.Unfit);
+        .Where(candidate => candidate.Reason is ExclusionReason.NotMember or ExclusionReason.StoppedByFailure)
+        .Concat(group.Unfit.Where(candidate => candidate.Reason != ExclusionReason.PingLost));
 
     private static IEnumerable<string> FitNodes(GroupView group) => (group.Plan?.Candidates ?? []).Except(Unavailable(group))
         .Where(candidate => candidate.Reason is not (ExclusionReason.NoRole or ExclusionReason.NotPreferred))

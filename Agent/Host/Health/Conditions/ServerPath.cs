@@ -36,6 +36,7 @@ internal sealed class ServerPath(string group)
 
     private OtherDirectors _others = OtherDirectors.Unknown;
     private Instant _othersReachSince = Instant.Never;
+    private Instant _allFailSince = Instant.Never;
     private Instant _heardAt = Instant.Past;
     private Instant _settlesAt = Instant.Past;
     private bool _wasCutOff;
@@ -52,6 +53,7 @@ internal sealed class ServerPath(string group)
         _others = others;
         _heardAt = now;
         _othersReachSince = others.Reaching.Count > 0 ? Instant.Min(_othersReachSince, now) : Instant.Never;
+        _allFailSince = others.AllFail ? Instant.Min(_allFailSince, now) : Instant.Never;
     }
 
     /// <summary>A failing condition makes this node the last resort, and a settling one holds a failback back. Null: neither.</summary>
@@ -69,7 +71,8 @@ internal sealed class ServerPath(string group)
             return Report(ConditionState.Failing, $"it reaches no real server, unlike {string.Join(", ", _others.Reaching)}");
         }
 
-        var isSharedFault = _others.AllFail && !_wasCutOff;
+        // The owner's checks may be late for a moment, which must not let the group fail back to this director.
+        var isSharedFault = _others.AllFail && !_wasCutOff && _heardAt - _allFailSince >= Margin;
         return isSharedFault ? null : Report(ConditionState.Settling, $"it reaches no real server");
     }
 
