@@ -43,6 +43,7 @@ public sealed class ServerPathTests
         for (var round = 0; round < 3; round++)
         {
             Assert.All(Pass(4, ServerReach.None, Reaching), AssertOnlyHoldsFailback);
+            Assert.All(Pass(5, ServerReach.None, Failing), AssertOnlyHoldsFailback);
             Assert.All(Pass(60, ServerReach.None, Failing), Assert.Null);
             Assert.All(Pass(4, ServerReach.None, Reaching), AssertOnlyHoldsFailback);
             Assert.All(Pass(1, ServerReach.Some, Reaching), Assert.Null);

@@ -63,6 +63,7 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     public void A_seed_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.Failure(seed, Mutant.None, isBasic: true));
 
     [Theory]
+    [InlineData(107)] // out-of-service loses a successor that only reached fewer ping groups
     [InlineData(1007)] // a restore while only an idle node has the edit of a clone
     [InlineData(2085)] // a standby waits for its copy of a new clone
     [InlineData(2524)] // a virtual service waits for a new clone
