@@ -4,7 +4,7 @@
     sudo ./calls.py --agent COMMAND --cli COMMAND --portal COMMAND [--record VERSION] [STORY...]
 
 Build a release from its commit as ../record.py describes. VERSION.json is only ever written by that release's programs.
-Where releases differ, holds.json names the one that today's programs must follow.
+Where releases differ, holds.json names the one that today's programs must follow. Where all were wrong, it has the right outcome and why.
 The stories whose names begin with "pair" need only --agent, and are not for 0.3.0.
 """
 import argparse, json, os, shlex, sys
@@ -28,6 +28,8 @@ def differences(story, releases, holds):
     for call in dict.fromkeys([*story.outcomes, *(call for calls in recorded.values() for call in calls)]):
         chosen = holds.get(story.name, {}).get(call)
         expected = {version: calls[call] for version, calls in recorded.items() if call in calls and chosen in (None, version)}
+        if isinstance(chosen, dict):
+            expected = {"corrected": chosen["outcome"]}
         if not expected:
             yield f"{story.name}: {call}: no release has recorded it"
         elif call not in story.outcomes:
