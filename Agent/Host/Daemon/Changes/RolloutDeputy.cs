@@ -32,7 +32,10 @@ internal sealed class RolloutDeputy(Members members, string driver, string self,
     public RolloutProgress AwaitTurn(string hash, Func<bool> isCancelled)
     {
         var began = time.GetTimestamp();
-        var progress = RolloutProgress.Initial;
+
+        // A rollout that continues from this phase first lets the failover of the lost driver settle.
+        var watching = RolloutProgress.Initial with { Phase = RolloutPhase.Watching };
+        var progress = watching;
         while (!progress.IsOver && !isCancelled() && time.GetElapsedTime(began) < Rollout.LongestAbsence)
         {
             Task.Delay(AskEvery, time).GetAwaiter().GetResult();
@@ -40,7 +43,7 @@ internal sealed class RolloutDeputy(Members members, string driver, string self,
             {
                 var answer = members.Ask(driver, new(Guid.Empty, RolloutDriver.Verb, Target: hash));
                 if (answer is null && IsDriverLost())
-                    return progress;
+                    return progress.Phase == RolloutPhase.Committing ? watching : progress;
                 progress = answer is null ? progress : Read(answer);
             }
             catch (AgentException)
