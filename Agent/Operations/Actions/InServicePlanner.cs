@@ -8,7 +8,28 @@ namespace ClusterPortal.Agent.Operations.Actions;
 /// <summary>Plans in-service. It ends when the node does its work again, so that the next one can be taken out at once.</summary>
 internal sealed class InServicePlanner(ClusterView before, string node)
 {
+    /// <summary>
+    /// The node's real servers stay drained until each has a new check result, because the last may date from before a restart. That
+    /// result need not be a pass: the cluster starts a server that it runs itself only after the standby has ended.
+    /// </summary>
     public ActionPlan Plan()
+    {
+        var back = Return();
+        var checks = new NewChecks(before);
+        if (WaitsForChecks(checks, before) is null)
+            return back;
+
+        var reversal = Reversal.OfReturn(before.Status, node);
+        return new(node)
+        {
+            WholeChange = back.Change,
+            Withdrawal = now => reversal.HasNewerRival(now) ? TakenOutAgain() : null,
+            WaitsFor = now => WaitsForChecks(checks, ClusterView.Of(now)),
+            Afterwards = (_, hasFailed) => hasFailed ? null : back,
+        };
+    }
+
+    private ActionPlan Return()
     {
         var relocation = new Relocation(before, GroupsThatMayReturn());
         return new(node)
@@ -29,8 +50,16 @@ internal sealed class InServicePlanner(ClusterView before, string node)
         .Where(group => group.Plan?.Candidates.Any(one => one.Node == node && one.Reason == ExclusionReason.Standby) == true)
         .Select(group => group.Name);
 
-    private Sentence? Withdrawal(ClusterStatus now) =>
-        ServiceEdits.RecordOf(now.Topology, node) is null ? null : (Sentence)$"{node} was taken out of service again.";
+    private Sentence? Withdrawal(ClusterStatus now) => ServiceEdits.RecordOf(now.Topology, node) is null ? null : TakenOutAgain();
+
+    private Sentence TakenOutAgain() => $"{node} was taken out of service again.";
+
+    private Sentence? WaitsForChecks(NewChecks checks, ClusterView view)
+    {
+        var drained = ServiceEdits.RecordOf(view.Status.Topology, node)?.Drained ?? [];
+        return ServiceServer.On(view.Status.Topology, node).Where(one => drained.Contains(one.Name, StringComparer.Ordinal))
+            .Select(one => checks.UntilDecided(view, one)).FirstOrDefault(wait => wait is not null);
+    }
 
     private Sentence? WaitsForNode(ClusterView view)
     {

@@ -130,6 +130,27 @@ public sealed class OutOfServiceTests
         Assert.Null(plan.WaitsFor(Status(Topology)));
     }
 
+    [Theory]
+    [InlineData(CheckState.Up, 0, 2, true)]
+    [InlineData(CheckState.Up, 2, 2, false)]
+    [InlineData(CheckState.Failing, 2, 2, true)]
+    [InlineData(CheckState.Down, 2, 2, false)]
+    [InlineData(CheckState.Up, 0, 31, false)]
+    public void Its_servers_stay_drained_while_a_director_trusts_a_check_from_before_the_request(
+        CheckState state, int checkedAt, int reportedAt, bool waits)
+    {
+        var plan = Plan(OperationKind.InService, "lb1", Checked(CheckState.Up, 0, 0));
+
+        Assert.Null(plan.Change);
+        Assert.IsType<ActionStep.Waiting>(plan.Next(Checked(CheckState.Up, 0, 1)));
+        Assert.Equal(waits, plan.Next(Checked(state, checkedAt, reportedAt)) is ActionStep.Waiting);
+        Assert.Equal(CanonicalJson.Write(Topology), CanonicalJson.Write(plan.Afterwards(Status(Drained), false)!.Change!(Drained)));
+    }
+
+    [Fact]
+    public void A_node_whose_server_is_known_to_be_down_returns_at_once() =>
+        Assert.NotNull(Plan(OperationKind.InService, "lb1", Checked(CheckState.Down, 0, 0)).Change);
+
     [Fact]
     public void Every_action_that_waits_notices_that_its_goal_was_withdrawn()
     {
@@ -194,6 +215,14 @@ public sealed class OutOfServiceTests
             DestinationReport own = new() { Remote = Own, Forward = "Route", Weight = weight, ActiveConnections = open };
             var row = directing.Table.Services[0] with { Destinations = [own, own with { Remote = "192.0.2.21:80", Weight = 1 }] };
             return directing with { Table = directing.Table with { Services = [row] } };
+        });
+
+    /// <summary>lb1 is drained, and reports this result for its own server. The times are seconds since the request.</summary>
+    private static ClusterStatus Checked(CheckState state, int checkedAt, int reportedAt) =>
+        Status(Drained, weight: 0).With("lb1", report => report with
+        {
+            At = Pictures.Now.AddSeconds(reportedAt),
+            Checks = [.. report.Checks.Select(check => check with { State = state, At = Pictures.Now.AddSeconds(checkedAt) })],
         });
 
     private static ClusterStatus WithSuccessor(ClusterStatus status, string verdict) => status.With("lb1", report => report with
