@@ -144,7 +144,7 @@ public static class ProblemCode
     /// <manual severity="warning" subject="cluster" details="guides/routed.md"/>
     public const string PeeringUnknown = "peering-unknown";
 
-    /// <summary>Not every <see href="guides/active-active.md">active-active</see> director announces.</summary>
+    /// <summary>Not every <see href="guides/routed.md#active-active-directors">active-active</see> director announces.</summary>
     /// <manual severity="warning" subject="group"/>
     public const string FewerDirectors = "fewer-directors";
 
@@ -153,7 +153,7 @@ public static class ProblemCode
     public const string SyncUnheard = "sync-unheard";
 
     /// <summary>Active-active directors have disagreed about a real server for 15 s.</summary>
-    /// <manual severity="warning" subject="service" details="guides/active-active.md"/>
+    /// <manual severity="warning" subject="service" details="guides/routed.md#active-active-directors"/>
     public const string TablesDiffer = "tables-differ";
 
     /// <summary>The <see href="guides/cloud.md">attach command</see> is still running, or fails.</summary>
