@@ -72,6 +72,8 @@ public sealed class ManualNavigationTests : Circuit
     [InlineData("guides/active-active", "guides/routed#active-active-directors")]
     [InlineData("guides/active-active#when-a-director-comes-or-goes", "guides/routed#when-a-director-comes-or-goes")]
     [InlineData("guides/active-active#limits", "guides/routed#limits-of-active-active-directors")]
+    [InlineData("guides/web-pair#take-over", "guides/heartbeat#take-over-from-heartbeat")]
+    [InlineData("guides/web-pair#rehearse-a-failover", "guides/heartbeat#replace-heartbeat-on-a-web-server-pair")]
     [InlineData("limits#what-has-been-tested", "limits#what-is-untested")]
     [InlineData("figures#each-packet", "figures#throughput")]
     [InlineData("figures#safety", "limits#safety")]
