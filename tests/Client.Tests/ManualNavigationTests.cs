@@ -74,6 +74,7 @@ public sealed class ManualNavigationTests : Circuit
     [InlineData("guides/active-active#limits", "guides/routed#limits-of-active-active-directors")]
     [InlineData("guides/web-pair#take-over", "guides/heartbeat#take-over-from-heartbeat")]
     [InlineData("guides/web-pair#rehearse-a-failover", "guides/heartbeat#replace-heartbeat-on-a-web-server-pair")]
+    [InlineData("guides/commands", "guides/pacemaker#from-pcs-crm-and-ipvsadm")]
     [InlineData("limits#what-has-been-tested", "limits#what-is-untested")]
     [InlineData("figures#each-packet", "figures#throughput")]
     [InlineData("figures#safety", "limits#safety")]

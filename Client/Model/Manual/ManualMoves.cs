@@ -69,6 +69,7 @@ public static class ManualMoves
         "guides/lvs-tun" => "guides/lvs#lvs-with-tunnels",
         "guides/active-active" => "guides/routed#active-active-directors",
         "guides/web-pair" => "guides/heartbeat#replace-heartbeat-on-a-web-server-pair",
+        "guides/commands" => "guides/pacemaker#from-pcs-crm-and-ipvsadm",
         "platforms" => "install#platforms",
         "draft-checks" => "changes",
         "dev/behaviour" => "dev/protocol",
