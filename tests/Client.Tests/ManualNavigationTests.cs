@@ -75,6 +75,8 @@ public sealed class ManualNavigationTests : Circuit
     [InlineData("guides/web-pair#take-over", "guides/heartbeat#take-over-from-heartbeat")]
     [InlineData("guides/web-pair#rehearse-a-failover", "guides/heartbeat#replace-heartbeat-on-a-web-server-pair")]
     [InlineData("guides/commands", "guides/pacemaker#from-pcs-crm-and-ipvsadm")]
+    [InlineData("guides/git", "guides/ansible#topologies-in-git")]
+    [InlineData("guides/git#secrets", "guides/ansible#secrets")]
     [InlineData("limits#what-has-been-tested", "limits#what-is-untested")]
     [InlineData("figures#each-packet", "figures#throughput")]
     [InlineData("figures#safety", "limits#safety")]

@@ -23,7 +23,7 @@ public sealed class FileSchemaTests
         [
             .. examples,
             .. examples.Select(yaml => Yaml.FromJson(CanonicalJson.Write(CanonicalJson.Read(Yaml.ToJson(yaml))))),
-            "name: c\n" + new ManualPage("docs/guides/git.md").YamlBlocks.Single(),
+            "name: c\n" + new ManualPage("docs/guides/ansible.md").YamlBlocks.Single(),
             """
             name: c
             x-check: &check { statuses: 200, password: { fromEnv: A }, command: [probe, -0, --token, { fromFile: b }] }
