@@ -29,6 +29,8 @@ public interface IKernel : IDisposable
     ITunnels Tunnels { get; }
 
     IAnnouncer Announcer { get; }
+
+    Privileges Privileges => Privileges.All;
 }
 
 /// <summary>Network interfaces.</summary>

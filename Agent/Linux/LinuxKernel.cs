@@ -45,6 +45,8 @@ public sealed class LinuxKernel : IKernel
 
     public IAnnouncer Announcer => _announcer;
 
+    public Privileges Privileges => field ??= Privileges.Probe(_route);
+
     public void Dispose()
     {
         _route.Dispose();

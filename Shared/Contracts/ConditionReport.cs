@@ -30,6 +30,9 @@ public sealed record ConditionReport
     /// <summary>The name of that mark while a standby's test fails. Only a test that passes ends it.</summary>
     public const string StandbyTest = "standby-test";
 
+    /// <summary>The name of that mark on a node whose agent may not send ARP or neighbour advertisements.</summary>
+    internal const string Announcement = "announcement";
+
     /// <value>The group whose placement it affects.</value>
     public required string Group { get; init; }
 

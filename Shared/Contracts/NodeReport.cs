@@ -66,6 +66,9 @@ public sealed record NodeReport
     /// <value>Its routes. Null: it may hold no VIP, has too many routes to compare, or is an agent before 0.5.0.</value>
     public IReadOnlyList<RouteReport>? Routes { get; init; }
 
+    /// <value>Its tests of other nodes' ports. Null: it has no result, or is an agent before 0.7.0.</value>
+    public IReadOnlyList<PortTest>? PortTests { get; init; }
+
     /// <value>The state of its BGP daemon. Null: the node may hold no routed VIP.</value>
     public RoutingReport? Routing { get; init; }
 

@@ -30,6 +30,7 @@ public static class ReportState
             Observations = b.Observations,
             Traffic = b.Traffic,
             Routes = b.Routes,
+            PortTests = b.PortTests,
             Routing = b.Routing,
             Cloud = b.Cloud,
             Copies = b.Copies,
@@ -56,7 +57,7 @@ public static class ReportState
         && All(a.Pings, b.Pings, static (x, y) => y == x with { RoundTripMs = y.RoundTripMs })
         && (a.Observations is null) == (b.Observations is null) && All(a.Observations ?? [], b.Observations ?? [], Same)
         && All(a.Resources, b.Resources, static (x, y) => y == x with { At = y.At })
-        && All(a.Traffic, b.Traffic) && All(a.Routes, b.Routes)
+        && All(a.Traffic, b.Traffic) && All(a.Routes, b.Routes) && All(a.PortTests, b.PortTests)
         && All(a.ResourceFailures, b.ResourceFailures)
         && All(a.ResourceTimes, b.ResourceTimes)
         && All(a.Conditions, b.Conditions)

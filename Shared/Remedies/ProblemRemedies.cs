@@ -196,6 +196,16 @@ internal static class ProblemRemedies
     public static Sentence CheckPingGroup =>
         $"Check the ping group's hosts and the way to them, or correct its addresses in the topology.";
 
+    internal static Sentence OpenStandbyPort => $"Open that port in the standby's firewall, and make the rule permanent.";
+
+    internal static Sentence OpenStandbyPortOrCleanUp =>
+        $"Open that port in the standby's firewall, and make the rule permanent. If the group's start opens it, run cleanup.";
+
+    internal static Sentence RepairStandbyService =>
+        $"Compare the standby's firewall and its service's addresses, ports and certificate with the owner's.";
+
+    internal static Sentence GrantCapability(string nodes) => $"Start the agent on {nodes} with that capability.";
+
     public static Sentence PrepareHost => $"Correct that on the node. The agent looks again within a minute.";
 
     public static Sentence FixRefusal =>

@@ -68,7 +68,7 @@ public static class RemedyGuide
         ProblemCode.ServersUnreachable => [ReachServers(Node)],
         ProblemCode.ResourceImpaired => [RepairResource],
         ProblemCode.PingGroupDown => [CheckPingGroup],
-        ProblemCode.HostUnready => [PrepareHost],
+        ProblemCode.HostUnready => [PrepareHost, OpenStandbyPort, RepairStandbyService],
         ProblemCode.TableRefused => [FixRefusal],
         ProblemCode.CertificateExpired => [RenewCertificate],
         ProblemCode.ServerLost => [AwaitCheck],

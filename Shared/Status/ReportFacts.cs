@@ -65,6 +65,7 @@ public static class ReportFacts
         return report.Groups.Any(g => g.Group == group && g.NeedsCleanup())
             || report.Conditions.Any(c => c.Group == group && c.IsYield())
             || (report.Observations ?? []).Any(seen => seen.Group == group && seen.Owner is not null && seen.Failure.MayBeFirewall())
+            || (report.PortTests ?? []).Any(test => test.Group == group && test.MayOpenLater == true)
             || (report.Traffic ?? []).Any(port => port.LostRoute is not null && port.Group == group)
             || report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Flapping && GroupOfFlap(warning) == group);
     }

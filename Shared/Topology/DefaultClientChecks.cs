@@ -101,7 +101,7 @@ public static partial class DefaultClientChecks
         && IsTolerant(service.Port) && service.RealServers.All(server => server.Port == 0 || IsTolerant(server.Port));
 
     /// <summary>SSH and MySQL servers lock out a host that keeps connecting without signing in.</summary>
-    private static bool IsTolerant(int port) => port is > 0 and <= ushort.MaxValue and not (22 or 3306);
+    internal static bool IsTolerant(int port) => port is > 0 and <= ushort.MaxValue and not (22 or 3306);
 
     /// <summary>Of several VIPs, the topology does not say which has the port.</summary>
     private static int? PortOf(Group group, ClusterTopology topology) =>

@@ -70,6 +70,7 @@ public sealed class Redactor
             Checks = report.Checks.Changed((c, _) =>
                 Holds(c.Detail) || Holds(c.Said) ? c with { Detail = Clean(c.Detail), Said = Clean(c.Said) } : c),
             Observations = report.Observations?.Changed((o, _) => Holds(o.Detail) ? o with { Detail = Clean(o.Detail) } : o),
+            PortTests = report.PortTests?.Changed((t, _) => Holds(t.Detail) ? t with { Detail = Clean(t.Detail) } : t),
             Conditions = report.Conditions.Changed((c, _) => Holds(c.Detail) ? c with { Detail = Clean(c.Detail) } : c),
             FenceDevices = report.FenceDevices.Changed((f, _) => Holds(f.Detail) ? f with { Detail = Clean(f.Detail) } : f),
             Preflight = report.Preflight.Changed((p, _) => Holds(p.Detail) ? p with { Detail = Clean(p.Detail) } : p),

@@ -69,12 +69,16 @@ public sealed class SecretPlaces
         {
             Groups = topology.Groups.Changed((group, i) => In(group, new Place($"/groups/{i}", "group " + Short(group.Name)))),
             VirtualServices = topology.VirtualServices.Changed(In),
+            Alerts = In(topology.Alerts),
             FenceDevices = topology.FenceDevices.Changed((device, i) => device with
             {
                 Parameters = In(device.Parameters, new Place($"/fenceDevices/{i}", Owner(device)), mounts: false),
             }),
         };
     }
+
+    private Alerts In(Alerts alerts) =>
+        alerts.Command is { } command ? alerts with { Command = Arguments(command, new Place("/alerts", "alerts"), "command") } : alerts;
 
     private Group In(Group group, Place at) => group with
     {

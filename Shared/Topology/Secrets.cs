@@ -28,10 +28,8 @@ public static class Secrets
     public static ClusterTopology Hide(ClusterTopology topology, params ReadOnlySpan<ClusterTopology?> others)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        return SecretPlaces.Rewrite(topology, _ => TopologyDiff.Blot, others) with
-        {
-            Alerts = topology.Alerts with { Webhooks = [.. topology.Alerts.Webhooks.Select(HideWebhook)] },
-        };
+        var hidden = SecretPlaces.Rewrite(topology, _ => TopologyDiff.Blot, others);
+        return hidden with { Alerts = hidden.Alerts with { Webhooks = [.. hidden.Alerts.Webhooks.Select(HideWebhook)] } };
     }
 
     /// <summary>Only the scheme, host and port: the rest of a webhook's URL is its credential.</summary>

@@ -73,4 +73,6 @@ public sealed record Alerts
     public IReadOnlyList<string> Mail { get; set; } = [];
 
     public IReadOnlyList<string> Webhooks { get; set; } = [];
+
+    public IReadOnlyList<string>? Command { get; init; }
 }

@@ -1,10 +1,13 @@
 using System.CommandLine;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Cli.Standalone;
 using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Agent.Linux;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Topology;
@@ -94,6 +97,14 @@ internal sealed class SetupCommands
         return command;
     }
 
+    private static void WarnOfCapabilities(ClusterTopology topology, string node)
+    {
+        using var kernel = new LinuxKernel();
+        var groups = topology.Groups.Where(group => Planner.IsCandidate(topology, group, node)).ToList();
+        foreach (var lack in new VipPrivileges(kernel.Privileges).Lacks(groups))
+            Console.WriteLine($"warning: If it runs like this command, {lack}.");
+    }
+
     private static void WarnOfSplitBrain(ClusterTopology topology)
     {
         if (topology.Quorum.Policy != QuorumPolicy.TwoNode)
@@ -107,6 +118,7 @@ internal sealed class SetupCommands
         var topology = secret.Topology;
         secret.Install(state, node, standby);
         Console.WriteLine($"This host is {node} of cluster {topology.Name}. Open UDP port {Joining.Ports(topology)} between the nodes.");
+        WarnOfCapabilities(topology, node);
         if (standby)
             Console.WriteLine("The other nodes only observe, so this one is in standby. After the take-over, run online here.");
         if (Predecessor.Names(Predecessor.Find()) is [_, ..] found)

@@ -37,6 +37,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly LoopLifecycle _loop;
     private readonly RevisionFollower _revisions;
     private readonly RolloutDriver _rollouts;
+    private readonly AlertHook _alerts;
 
     public AgentDaemon(DaemonParts host)
     {
@@ -64,9 +65,10 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, host.Time);
         status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection];
         _rollouts = new(host.State, () => Memory.Revision!, host.Time, log) { Events = Events };
+        View = new(status, _peers.NewClient(), _handovers);
+        _alerts = new(_state, View, _peers.NewClient());
         Control = Commands(commands, status);
         _peers.Serve(Control.AnswerMember);
-        View = new(status, _peers.NewClient(), _handovers);
         Duties = new(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys), Judged = _loop.Judged };
 
         Startup.Announce(host.State, host.IncarnationText, Events, log);
@@ -116,6 +118,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _alerts.Dispose();
         _rollouts.Dispose();
         _inspection.Dispose();
         _loop.Dispose();
@@ -133,6 +136,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     {
         _resources.Follow(topology);
         _inspection.Machine.LookNow();
+        _alerts.Follow(topology);
         if (_loop.Current is not null)
             _health.Follow(topology);
         else if (Memory is { IsStandalone: true, Keys: { } keys } && Observer.MayOpenPaths())
@@ -151,7 +155,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
             new ControlRequests(host.Identity, host.IncarnationText, status, here, cluster, Director, cutOver, _handovers),
             new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts,
                 _resources.Coordinated,
-            _inspection.SupportFiles, () => Memory.Redactor, _health.Unserved, new(host.State, Memory, _revisions, status, relay),
+            _inspection.SupportFiles, () => Memory.Redactor, _alerts, _health.Unserved,
+            new(host.State, Memory, _revisions, status, relay),
             new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time), _rollouts);
     }
 

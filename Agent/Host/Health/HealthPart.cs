@@ -18,6 +18,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
     private readonly PingWatch _pings;
     private readonly ServerPathWatch _paths;
     private readonly VipVerifier? _verifier;
+    private readonly PortWatch? _ports;
 
     /// <param name="report">This node's, to compare with what its peers observe.</param>
     public HealthPart(StatePart state, VipsPart vips, ResourcesPart resources, PeersPart peers, IBalancer director,
@@ -35,21 +36,24 @@ internal sealed class HealthPart : IReportSource, IDisposable
                 },
                 Membership = () => state.Board.Latest,
             };
+        _ports = host.VipClient is null ? null : new(state.Node, host.State, state.Board, state.Log<PortWatch>());
         Unserved = new(peers.NewClient(), report, state.Board, state.Loop.Post, state.Log<UnservedGroups>())
         {
             ReachesServers = () => [.. director.Reach().Where(group => group.Value == ServerReach.Some).Select(group => group.Key)],
         };
         _paths = new(state.Node, peers.NewClient(), director, state.Board, state.Log<ServerPathWatch>());
+        var privileges = new VipPrivileges(host.Kernel.Privileges);
         var needs = new HostNeeds(addresses => ServiceAddresses.ResolveAll(addresses, host.Kernel), () => director.Unusable)
         {
             DirectorWaitsFor = director.FailbackWaitsFor,
-            NewVip = group => vips.Pair.ObstacleTo(group) ?? vips.New.ObstacleTo(group),
+            NewVip = group => privileges.ObstacleTo(group) ?? vips.Pair.ObstacleTo(group) ?? vips.New.ObstacleTo(group),
         };
         Conditions = new(state.Node, host.Kernel, needs, state.Events, host.Time, state.Loop.Post)
         {
             Rating = resources.Rate,
             Access = resources.Obstacles,
-            Delivery = groups => vips.Delivery.Conditions(groups).Concat(director.DeadServices(groups)).Concat(_paths.Conditions()),
+            Delivery = groups => privileges.AddMarks(vips.Delivery.Conditions(groups), groups)
+                .Concat(director.DeadServices(groups)).Concat(_paths.Conditions()),
         };
         state.Conditions.Listen(Conditions.LookNow, Conditions.LookSoon);
         Hooks = new(state.Node, state.Topology, () => Conditions.Reports, state.Events, StartedResources.FolderOf(host.Identity.AgentId));
@@ -69,6 +73,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
     {
         _pings.Follow(topology.PingGroups, topology.Quorum.PingGroup);
         _verifier?.Follow(topology);
+        _ports?.Follow(topology);
         _paths.Follow(topology);
         Unserved.Follow(topology);
     }
@@ -76,16 +81,22 @@ internal sealed class HealthPart : IReportSource, IDisposable
     public NodeReport AddTo(NodeReport report) => (_verifier?.AddTo(report) ?? report with { Observations = [] }) with
     {
         Pings = _pings.Reports,
+        PortTests = _ports?.Results,
         Conditions = [.. Conditions.Reports, .. report.Conditions],
     };
 
     /// <summary>An operator's cleanup.</summary>
-    public void Forget(string group) => _verifier?.Dismiss(group);
+    public void Forget(string group)
+    {
+        _verifier?.Dismiss(group);
+        _ports?.Forget(group);
+    }
 
     public void Dispose()
     {
         _pings.Dispose();
         _verifier?.Dispose();
+        _ports?.Dispose();
         _paths.Dispose();
         Unserved.Dispose();
         Conditions.Dispose();

@@ -74,6 +74,10 @@ public sealed partial class StateDirectory
 
     private string WorkedTestsFile => In("served.json");
 
+    private string OpenPortsFile => In("standby-ports.json");
+
+    private string AlertFile => In("alerted.json");
+
     private string StandbyFile => In("standby");
 
     /// <exception cref="AgentException">It cannot be made or is open to others.</exception>
@@ -128,6 +132,16 @@ public sealed partial class StateDirectory
     public string[]? ReadWorkedTests() => AtomicFile.ReadJson(WorkedTestsFile, StateJson.Default.StringArray).Value;
 
     public void WriteWorkedTests(string[] tests) => AtomicFile.WriteJson(WorkedTestsFile, tests, StateJson.Default.StringArray);
+
+    /// <summary>A damaged file is no warning: these ports only have to pass their test again.</summary>
+    internal string[]? ReadOpenPorts() => AtomicFile.ReadJson(OpenPortsFile, StateJson.Default.StringArray).Value;
+
+    internal void WriteOpenPorts(string[] ports) => AtomicFile.WriteJson(OpenPortsFile, ports, StateJson.Default.StringArray);
+
+    /// <summary>A damaged file is no warning, because the other members have the record too.</summary>
+    internal AlertRecord ReadAlertRecord() => AlertRecord.None.OrNewer(AtomicFile.ReadJson(AlertFile, StateJson.Default.AlertRecord).Value);
+
+    internal void WriteAlertRecord(AlertRecord record) => AtomicFile.WriteJson(AlertFile, record, StateJson.Default.AlertRecord);
 
     public bool ReadStandby() => File.Exists(StandbyFile);
 

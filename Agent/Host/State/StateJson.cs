@@ -8,6 +8,7 @@ namespace ClusterPortal.Agent.Host.State;
 /// <summary>Generated serializers for the files that only the agent reads.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AgentIdentity))]
+[JsonSerializable(typeof(AlertRecord))]
 [JsonSerializable(typeof(CoreState))]
 [JsonSerializable(typeof(HeartbeatKey[]))]
 [JsonSerializable(typeof(LostEdit[]))]

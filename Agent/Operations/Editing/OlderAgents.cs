@@ -33,6 +33,8 @@ public static class OlderAgents
     {
         if (topology.Timing.HoldMs is not null)
             yield return "holdMs";
+        if (topology.Alerts.Command is not null)
+            yield return "alerts.command";
         if (topology.VirtualServices.SelectMany(service => service.RealServers).Any(server => server.SelfTest is not null))
             yield return "selfTest";
     }

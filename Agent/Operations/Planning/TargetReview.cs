@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
@@ -7,10 +6,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Planning;
 
-/// <summary>
-/// Tries a VIP's client check on the node that it would move to, at that node's own address. A failure counts only if the owner passes
-/// the same test, because a service may listen on the VIP alone, or admit only clients.
-/// </summary>
+/// <summary>Tries a VIP's <see cref="TargetCheck"/> on the node that it would move to, if the service runs there already.</summary>
 internal sealed class TargetReview(INodeChannel channel, ClusterView view)
 {
     /// <summary>All attempts together end before a plan that can only warn is given up.</summary>
@@ -22,9 +18,7 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
     public static IEnumerable<ValidationProblem> Warnings(ClusterView view, Outlook outlook) => (
         from move in outlook.Impacts.Where(IsMove)
         from problem in view.Problems
-        where problem.Code == ProblemCode.RoutesDiffer ? problem.Subject == move.To
-            : problem.Code == ProblemCode.DeliveryFailed && problem.Subject == move.Group
-                && problem.Nodes.Contains(move.To, StringComparer.Ordinal)
+        where Concerns(problem, move)
         select problem).Distinct()
         .Select(problem => ValidationProblem.Of("", problem.Code, Sentence.Reported(problem.Message), "warning"));
 
@@ -33,15 +27,14 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
     {
         if (!outlook.Impacts.Any(IsMove))
             return outlook;
-        var topology = DefaultClientChecks.Add(EnabledResources.Of(view.Status.Topology));
+        var topology = view.Status.Topology;
         var trials =
-            from check in topology.Groups.Where(ServesWithoutVip).SelectMany(one => ClientCheck.Of(topology, one))
-                .Select(one => DefaultClientChecks.HealthPathBeside(one) ?? one)
-            where check.Check.Type is CheckType.Connect or CheckType.Negotiate
+            from check in TargetCheck.Of(topology)
+            where check.Scope == TargetScope.Service && !MayEndOutage(check.Group)
             from move in outlook.Impacts.Where(IsMove)
-            where move.Subject == check.Address
-            from addresses in AddressesOf(move).Take(1)
-            let test = check.Check with { Address = null, Port = check.Port }
+            where move.Subject == check.Client.Address
+            from addresses in check.Addresses(topology, move.From!, move.To!).Take(1)
+            let test = check.Client.Check
             // Many groups in front of one proxy cost it one request.
             group (Move: move, Test: test) by (addresses, JsonSerializer.Serialize(test, ContractJson.Default.HealthCheck));
         var results = await Task.WhenAll(trials.Take(DraftServer.Most).Select(async alike =>
@@ -52,6 +45,14 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
         return outlook with { Impacts = [.. impacts] };
     }
 
+    private static bool Concerns(ClusterProblem problem, Impact move) => problem.Code switch
+    {
+        ProblemCode.RoutesDiffer => problem.Subject == move.To,
+        ProblemCode.HostUnready => problem.Subject == move.To && problem.Data.GetValueOrDefault("group") == move.Group,
+        ProblemCode.DeliveryFailed => problem.Subject == move.Group && problem.Nodes.Contains(move.To, StringComparer.Ordinal),
+        _ => false,
+    };
+
     private static bool IsMove(Impact impact) =>
         impact is { Kind: ImpactKind.Vip, Effect: ImpactEffect.Move, From: not null, To: not null };
 
@@ -61,29 +62,16 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
     { Group = move.Group, From = move.From };
 
     /// <summary>A hook or a resource may add the route when the group arrives.</summary>
-    private Impact Routed(Impact move) => IsMove(move) && view.Group(move.Group ?? "") is { } group && IsBare(group.Enabled)
+    private Impact Routed(Impact move) => IsMove(move) && view.Group(move.Group ?? "") is { } group
+        && TargetCheck.IsBare(group.Enabled)
         && RouteComparison.UnreachedClients(view, group, move.Subject, move.To!) is { } network
         ? new(move.Kind, move.Subject, ImpactEffect.Stop,
             Sentence.Text($"Service at VIP {move.Subject} stops: it moves to {move.To}, which has no route to its clients in {network}."))
         { Group = move.Group, From = move.From }
         : move;
 
-    /// <summary>Nothing starts, or becomes the leader, when the group arrives. A move that may end an outage is not held up.</summary>
-    private bool ServesWithoutVip(Group group) => IsBare(group) && view.Served.OfGroup(group.Name)?.State != ServedState.NotServed
-        && view.Groups.All(other => IsBare(other.Enabled) || !(Names(group, other.Name) || Names(other.Declared, group.Name)));
-
-    private static bool Names(Group group, string other) => group.Constraints.Any(tie => tie.Group == other);
-
-    private static bool IsBare(Group group) => group.Resources.All(resource => resource is IpResource) && group.Notify is null or []
-        && group.Conditions?.Any(condition => condition.Leader == true) != true;
-
-    /// <summary>Of each heartbeat path. Those nearest to the VIP come first, because they are most likely behind the same rules.</summary>
-    private IEnumerable<(string Owner, string Target)> AddressesOf(Impact move) =>
-        from own in view.Status.Topology.Nodes.Where(node => node.Name == move.From).SelectMany(node => node.Addresses)
-        from its in view.Status.Topology.Nodes.Where(node => node.Name == move.To).SelectMany(node => node.Addresses)
-        where own.Path == its.Path && IPAddress.IsValid(own.Address) && IPAddress.IsValid(its.Address)
-        orderby its.Address.AsSpan().CommonPrefixLength(move.Subject) descending
-        select (own.Address, its.Address);
+    /// <summary>Such a move is not held up.</summary>
+    private bool MayEndOutage(string group) => view.Served.OfGroup(group)?.State == ServedState.NotServed;
 
     private async Task<DraftFinding?> FaultAsync(
         Impact move, HealthCheck check, (string Owner, string Target) at, CancellationToken cancellationToken)

@@ -112,7 +112,7 @@ internal sealed class DraftNeeds
             return [];
         var groups = Groups(topology, node).ToList();
         var directs = groups.Exists(g => g.Group.Resources.Any(resource => resource is DirectorResource));
-        return OfPaths(topology, node)
+        return OfPaths(topology, node).Concat(OfAlerts(topology, node))
             .Concat(groups.SelectMany(g => OfGroup(g.At, g.Group, node).Select(need => ("group " + g.Group.Name, need))))
             .Concat(topology.VirtualServices.Index().Where(_ => directs)
                 .SelectMany(s => OfService($"/virtualServices/{s.Index}", s.Item).Select(need => ("service " + s.Item.Name, need))));
@@ -133,6 +133,12 @@ internal sealed class DraftNeeds
             foreach (var (j, own) in self.Addresses.Index().Where(a => path.Kind == PathKind.Unicast && a.Item.Path == path.Name))
                 yield return (owner, new($"/nodes/{n}/addresses/{j}/address", DraftNeedKind.Address, own.Address));
         }
+    }
+
+    private static IEnumerable<(string Owner, DraftNeed Need)> OfAlerts(ClusterTopology topology, string node)
+    {
+        if (topology.Alerts.Command is [var program, ..] && topology.MayDirect(node))
+            yield return ("alerts", new("/alerts/command", DraftNeedKind.Program, program));
     }
 
     private static IEnumerable<DraftNeed> OfGroup(string at, Group group, string node)

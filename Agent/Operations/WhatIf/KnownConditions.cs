@@ -59,6 +59,8 @@ internal static class KnownConditions
     {
         if (report.Kind == ConditionReport.ServedKind)
             return group.MoveWhenNotServed == true ? group.Name : null;
+        if (report is { Kind: ConditionReport.DeliveryKind, Name: ConditionReport.Announcement })
+            return group.Name;
         if (report.Kind == ConditionReport.DeliveryKind)
             return DeliveryYield.SettingsOf(group);
         if (report.Kind is not (ConditionReport.HostKind or ConditionReport.RoutingKind))

@@ -95,12 +95,15 @@ internal static class GroupRules
                 : alike.All(f => f.Mark.Name == ConditionReport.StandbyTest)
                 ? (Sentence)$"Traffic for {@group.Name} may not reach {some}: {detail}"
                 : $"{@group.Name} does not fail back to {some}, which its traffic did not reach the last time: {detail}"),
-            canClear ? ProblemRemedies.CleanUp(@group.Name, Names(nodes)) : ProblemRemedies.FixDelivery(Names(nodes)))
+            canClear ? ProblemRemedies.CleanUp(@group.Name, Names(nodes)) : FixDelivery(alike.First().Mark, Names(nodes)))
         {
             Action = canClear ? new(OperationKind.Cleanup, Group: @group.Name) : null,
             Nodes = nodes,
             Since = alike.Min(f => view.OnPortalClock(f.Report, f.Mark.Since)),
         };
+
+    private static Sentence FixDelivery(ConditionReport mark, string nodes) =>
+        mark.Name == ConditionReport.Announcement ? ProblemRemedies.GrantCapability(nodes) : ProblemRemedies.FixDelivery(nodes);
 
     private static Sentence? Said(string? detail) => string.IsNullOrEmpty(detail) ? null : Sentence.Reported(detail);
 

@@ -58,7 +58,7 @@ internal sealed class ProblemList
         List<Finding> findings =
         [
             .. revisions, .. NodeRules.Of(view), .. WarningRules.Of(view), .. QuorumRules.Of(view), .. GroupRules.Of(view),
-            .. RouteRules.Of(view), .. DirectorRules.Of(view), .. CloudRules.Of(view),
+            .. RouteRules.Of(view), .. DirectorRules.Of(view), .. CloudRules.Of(view), .. StandbyRules.Of(view),
             .. ServiceRules.Of(view), .. PortalRules.Agents(view),
         ];
         return Installation.IsUnderWay(view) ? Installation.Explain(view, findings) : findings;

@@ -25,6 +25,7 @@ internal static class FieldValues
         ["Failback"] = "{'mode':'on'}|{'mode':'off'}|{'mode':'after','afterMs':3000}",
         ["Alerts.Mail"] = "[]|['ops#@example.net']",
         ["Alerts.Webhooks"] = "[]|['https://example.net/#']",
+        ["Alerts.Command"] = "['/usr/local/bin/alert#']",
         ["Node.Roles"] = "['director']|['member']|['director','real-server']",
         ["Node.Interfaces"] = "{'eth0':'ens#'}",
         ["NodeAddress.Address"] = "'10.78.1.#'",

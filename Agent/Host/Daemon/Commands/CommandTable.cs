@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Host.Daemon.Changes;
+using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Inspection.Readiness;
@@ -15,7 +16,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
     Replacement replacement, DraftChecker drafts, CoordinatedCopies copies, Func<IReadOnlyList<SupportFile>> supportFiles,
-    Func<Redactor> secrets,
+    Func<Redactor> secrets, AlertHook alerts,
     UnservedGroups unserved, MemberCommands members, ConnectionLister connections, RolloutDriver rollouts) : ICommandExecutor
 {
     private readonly Row[] _rows =
@@ -26,6 +27,7 @@ internal sealed class CommandTable(
         new(Members.HistoryVerb, Member: _ => members.Events(1_000)),
         new("snapshot", Socket: call => cluster.Snapshot(skipped: call.Request.Peers)),
         new(UnservedGroups.Verb, Member: _ => unserved.Answer()),
+        new(AlertHook.Verb, Member: _ => alerts.Answer()),
         new("ipvs-list", Socket: _ => control.ListTable()),
         new("standby", Portal: AtOnce(_ => here.SetStandby(standby: true, "portal")), Socket: _ => control.SetStandby(standby: true),
             Member: _ => new(here.SetStandby(standby: true, ControlRequests.Sender))),

@@ -73,6 +73,13 @@ internal sealed class RunningCheck
         };
     }
 
+    /// <summary>The same request, sent to a node's own address.</summary>
+    public static CheckTarget TargetAt(string address, ClientCheck client, ClusterTopology topology)
+    {
+        var host = client.Check.VirtualHost ?? (client.Address.Contains(':', StringComparison.Ordinal) ? null : client.Address);
+        return TargetOf(client with { Check = client.Check with { Address = address, VirtualHost = host } }, topology);
+    }
+
     /// <summary>An unchanged check of the previous revision goes on in this one's place, with its history and its attempt.</summary>
     public RunningCheck Or(List<RunningCheck> earlier)
     {

@@ -44,9 +44,7 @@ internal sealed class StandbyTest
     {
         if (standby.Addresses.FirstOrDefault(one => IPAddress.TryParse(one.Address, out _))?.Address is not { } address)
             return false;
-        var host = check.Check.VirtualHost ?? (check.Address.Contains(':', StringComparison.Ordinal) ? null : check.Address);
-        var target =
-            RunningCheck.TargetOf(check with { Check = check.Check with { Address = address, VirtualHost = host } }, topology);
+        var target = RunningCheck.TargetAt(address, check, topology);
         return CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, end).GetAwaiter().GetResult()
             is { Ok: false, Failure: TestFailure.Error or TestFailure.NoAnswer };
     }

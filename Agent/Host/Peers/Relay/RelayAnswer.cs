@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using ClusterPortal.Agent.Host.Peers.Revisions;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Peers.Relay;
@@ -23,6 +24,9 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
 
     /// <value>For the verb <c>observations</c>: the groups of which this member reaches a real server. Null before 0.7.0.</value>
     public IReadOnlyList<string>? ReachesServers { get; init; }
+
+    /// <value>For the verb <c>alert-record</c>.</value>
+    public AlertRecord? AlertRecord { get; init; }
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -1,0 +1,65 @@
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Health.Verification;
+
+/// <summary>The repeated test of one port of one other node. Pure.</summary>
+/// <param name="isOfStandby">False: it tests the owner.</param>
+internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby)
+{
+    private static readonly TimeSpan UsualInterval = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RepairInterval = TimeSpan.FromMilliseconds(DefaultClientChecks.IntervalMs);
+
+    /// <summary>A port that was closed on all nodes must have failed on the owner too, before the standby is blamed.</summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(10);
+
+    private Instant _testedAt = Instant.Past;
+    private Instant _failsSince = Instant.Never;
+    private CheckOutcome _last;
+
+    /// <value>Names the port in the state directory.</value>
+    public string Key { get; } = $"{check.Group} {node} {check.Port}";
+
+    /// <value>It shows that this standby keeps open a port which the group's start might have had to open.</value>
+    public bool ProvesOpen => Passes && MayOpenLater;
+
+    private bool Passes => _testedAt != Instant.Past && _failsSince == Instant.Never;
+
+    private bool MayOpenLater => isOfStandby && check.Scope == TargetScope.FirewallOnceOpen;
+
+    private TimeSpan Interval => NoOftenerThanClients(UsualInterval);
+
+    public bool IsDue(Instant now)
+    {
+        var awaitsRepair = isOfStandby && !Passes && !MayOpenLater;
+        return now >= _testedAt + (awaitsRepair ? NoOftenerThanClients(RepairInterval) : Interval);
+    }
+
+    public void Note(CheckOutcome outcome, Instant began)
+    {
+        if (!outcome.Counts)
+            return;
+        var needsListener = check.Scope is TargetScope.Service or TargetScope.Listener;
+        var passes = outcome.Ok || (!needsListener && outcome.Failure == TestFailure.Refused);
+        _testedAt = began;
+        _last = outcome;
+        _failsSince = passes ? Instant.Never : Instant.Min(_failsSince, began);
+    }
+
+    /// <summary>A pass, or a standby's lasting failure. Null: neither.</summary>
+    /// <param name="wasOpen">This port has passed before, also under an earlier agent.</param>
+    public PortTest? Result(bool wasOpen)
+    {
+        var test = new PortTest(check.Group, node, check.Port);
+        if (Passes)
+            return test;
+        var hasLasted = _failsSince != Instant.Never && _testedAt - _failsSince >= Interval + Margin;
+        if (!isOfStandby || !hasLasted || (MayOpenLater && !wasOpen))
+            return null;
+        return test with { Failure = _last.Failure, Detail = Sentence.Text(_last.Detail), MayOpenLater = MayOpenLater ? true : null };
+    }
+
+    private TimeSpan NoOftenerThanClients(TimeSpan interval) => interval > check.Client.Interval ? interval : check.Client.Interval;
+}
