@@ -51,6 +51,8 @@ public static class Sentences
             ? localizer.Say(key, ("nodes", verdict.Data["nodes"]), ("warning", localizer.Warning(warning)))
             : localizer.Say(key, verdict.Data);
         sentence = $"{sentence} {localizer.Clients(verdict.Data)}".TrimEnd();
+        if (verdict.Data.ContainsKey("held"))
+            sentence = $"{sentence} {localizer.Say("VerdictHeld", verdict.Data)}";
         return verdict.Data.TryGetValue("previousRule", out var rule)
             ? $"{sentence} {localizer.Say("PreviousRule_" + rule, verdict.Data)}"
             : sentence;

@@ -30,6 +30,10 @@ public static class AlertConditions
     private static bool IsFault(ClusterProblem problem, ClusterView view) => KindOf(problem) switch
     {
         _ when problem.Data.ContainsKey("warning") => true,
+
+        // While the network is down, each node misses all others and whatever it checks. The outage says it all.
+        var kind when (kind == ProblemCode.NodeLost || problem.Severity < ProblemSeverity.Critical) && kind != ProblemCode.NoQuorum
+            && NetworkSilence.IsTotal(view) => false,
         ProblemCode.WaitingForAgents or ProblemCode.NoAgent or ProblemCode.Observing
             or ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => false,
 

@@ -16,7 +16,7 @@ public static class AlertRecovery
         if (alert.Kind == ProblemCode.RevisionUnknown || !status.Nodes.Any(n => n.Enrolled))
             return true;
         var view = ClusterView.Of(status, now);
-        if (view.Reports.Count == 0)
+        if (view.Reports.Count == 0 || (NetworkSilence.IsTotal(view) && alert.Kind != ProblemCode.ClusterSilent))
             return false;
         if (view.Problems.Any(p => p.Code == ProblemCode.Observing))
             return true; // handed back to the predecessor

@@ -72,6 +72,8 @@ public sealed partial class AlertWatch(
         foreach (var alike in changes.GroupBy(c => (c.Cluster, c.Open), c => c.Alert))
         {
             var (cluster, open) = alike.Key;
+            if (!open && AwaitsReportOfPause(cluster, alike))
+                continue;
             var isOutage = alike.Concat(OpenIn(cluster)).Any(AlertRank.Leads);
             foreach (var incident in alike.GroupBy(alert => isOutage ? "" : alert.Incident(), StringComparer.Ordinal))
             {
@@ -82,6 +84,11 @@ public sealed partial class AlertWatch(
             }
         }
     }
+
+    /// <summary>The end of a pause's alert says how long the pause was, and what moved. The agents report that some seconds later.</summary>
+    private bool AwaitsReportOfPause(LiveCluster cluster, IEnumerable<ClusterAlert> ending) =>
+        ending.Any(alert => AlertingEvents.MayStandForPause(alert.Kind))
+        && NetworkPause.MayBeReported(cluster.Events, Microseconds.Since1970(time.GetUtcNow()));
 
     /// <summary>As one message.</summary>
     private async Task<bool> StoreAsync(
@@ -109,9 +116,14 @@ public sealed partial class AlertWatch(
             return true;
 
             Notice Describe(ClusterAlert stored) =>
-                open ? _notices.Firing(head.Name, stored) : ProblemNotices.AsRecorded(End(stored), recorded);
+                open ? _notices.Firing(head.Name, stored) : ProblemNotices.AsRecorded(WithPause(End(stored), stored), recorded);
 
             Notice End(ClusterAlert stored) => _notices.Resolved(head.Name, stored, now.AddSeconds(-_timers[head.Id].SecondsGone(stored)));
+
+            Notice WithPause(Notice end, ClusterAlert stored) => AlertingEvents.MayStandForPause(stored.Kind)
+                && NetworkPause.Around(Microseconds.Since1970(stored.OpenedAt), cluster.Events) is { } pause
+                    ? end with { Cause = pause.Describe().ToString() }
+                    : end;
         }
         catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
         {
@@ -175,7 +187,10 @@ public sealed partial class AlertWatch(
             return [];
         var silencing = new Silencing(ClusterView.Of(status), time.GetUtcNow());
         var isDeploying = ClusterView.Of(status) is { Reports.Count: > 0 } view && Deployment.IsFirst(view, cluster.FirstStarts);
-        var isStart = events.Where(e => !AlertingEvents.IsAlertedPause(e, cluster.Events)).ToLookup(e => e.Kind == EventKind.GroupStarted);
+        var (history, isPausedNow) = (cluster.Events, NetworkSilence.IsTotal(ClusterView.Of(status)));
+        var news = events.Where(e => !AlertingEvents.IsAlertedPause(e, history))
+            .Where(e => !AlertingEvents.IsSymptomOfPause(e, history, isPausedNow));
+        var isStart = news.ToLookup(e => e.Kind == EventKind.GroupStarted);
         var arrivals = Arrival.Of([.. isStart[true]], cluster.Events, status.Topology)
             .Where(arrival => !AlertingEvents.IsToldByPause(arrival, cluster.Events));
         return silencing.CoversCluster || isDeploying ? [] :

@@ -37,7 +37,29 @@ public static class AlertingEvents
         if (e.Kind != EventKind.NetworkPaused)
             return false;
         var opened = history.Where(other => other.Kind == EventKind.AlertOpened).Where(new NetworkPause(e).Includes);
-        return opened.Any(alert => alert.Said("reason") is ProblemCode.NoQuorum or ProblemCode.GroupDown or ProblemCode.ClusterSilent);
+        return opened.Any(alert => MayStandForPause(alert.Said("reason")));
+    }
+
+    internal static bool MayStandForPause(string? alertKind) =>
+        alertKind is ProblemCode.NoQuorum or ProblemCode.GroupDown or ProblemCode.ClusterSilent;
+
+    /// <summary>
+    /// Health checks fail in a pause, and pass some time after it. Neither is news. A server that stays down opens an alert of its own.
+    /// </summary>
+    /// <param name="isPausedNow">The report of that pause is still to come.</param>
+    internal static bool IsSymptomOfPause(ClusterEvent e, IReadOnlyList<ClusterEvent> history, bool isPausedNow)
+    {
+        var onset = e.Kind switch
+        {
+            EventKind.PoolLow or EventKind.FallbackOn => e,
+            EventKind.PoolRestored => Preceding(EventKind.PoolLow),
+            EventKind.FallbackOff => Preceding(EventKind.FallbackOn),
+            _ => null,
+        };
+        return onset is not null && (isPausedNow || NetworkPause.Around(onset.Order, history) is not null);
+
+        ClusterEvent? Preceding(string kind) => history.LastOrDefault(other =>
+            other.Kind == kind && other.Node == e.Node && other.Order <= e.Order && other.Said("service") == e.Said("service"));
     }
 
     /// <summary>The report of a pause names what has moved or restarted. An alert that was sent in its place could name no move.</summary>

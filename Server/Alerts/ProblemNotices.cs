@@ -34,7 +34,15 @@ internal sealed class ProblemNotices(IAlertWording words)
         var firing = Firing(cluster, alert);
         var end = at > firing.StartedAt ? at : firing.StartedAt; // the start may be by another replica's clock
         var downtime = ClientOutcome.IsOutage(alert.Kind) ? (long?)(end - firing.StartedAt).TotalMilliseconds : null;
-        return firing with { State = Notice.Resolved, EndedAt = end, DowntimeMs = downtime, Remedy = null };
+        return firing with
+        {
+            State = Notice.Resolved,
+            Summary = Holds.RemovedFrom(firing.Summary),
+            Effects = firing.Effects is { } effects ? Holds.RemovedFrom(effects) : null,
+            EndedAt = end,
+            DowntimeMs = downtime,
+            Remedy = null,
+        };
     }
 
     /// <summary>The end of an outage gives the downtime that the history has for it, which also counts a probe's gaps.</summary>

@@ -161,6 +161,12 @@ internal static class ProblemRemedies
     public static Sentence RestoreHeartbeats =>
         $"Restore the heartbeats: check the cables, and allow the heartbeat port in both directions.";
 
+    public static Sentence RestoreLink(string nodes) => $"Restore the link of {nodes}. The failure then clears by itself.";
+
+    public static Sentence RestoreNetwork =>
+        $"No node hears any other. Check what they share, such as a switch or a firewall rule for the heartbeat port. "
+        + $"The groups return by themselves.";
+
     public static Sentence RestorePing(string node) => $"Restore the connection from {node} to its ping groups.";
 
     public static Sentence RestorePingGroup(string pingGroup) =>

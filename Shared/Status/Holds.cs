@@ -1,10 +1,12 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status;
 
 /// <summary>What people are told about a node that has lost its lease, and keeps its services running for a time.</summary>
-internal static class Holds
+internal static partial class Holds
 {
     /// <summary>Its state then says starting or started, although it neither starts nor serves.</summary>
     public static bool IsHeld(this GroupReport report) => report is { HoldRemainingMs: not null };
@@ -16,6 +18,19 @@ internal static class Holds
             return null;
         var nodes = string.Join(", ", group.Reports.Where(on => on.Report.IsHeld()).Select(on => on.Node));
         return $"Its services are held on {nodes}: they keep running for up to {Seconds(leftMs)} s more.";
+    }
+
+    /// <summary>A stored message without the sentence of <see cref="Describe"/>, whose time has run out since.</summary>
+    public static string RemovedFrom(string message) => Described().Replace(message, "");
+
+    /// <summary>Adds the held groups to a verdict's data, and the seconds until the first of their holds ends.</summary>
+    public static void AddTo(Dictionary<string, string> verdict, ClusterView view)
+    {
+        var held = view.Groups.SelectMany(group => group.Reports).Select(on => on.Report).Where(IsHeld).ToList();
+        if (held.Min(report => report.HoldRemainingMs) is not { } leftMs)
+            return;
+        verdict["held"] = Diagnosis.Finding.Some(held.Select(report => report.Group));
+        verdict["holdSeconds"] = Seconds(leftMs).ToString(CultureInfo.InvariantCulture);
     }
 
     /// <summary>For an operator who confirms that the node is off; null: any hold is over. Exceptions may have ended it sooner.</summary>
@@ -35,7 +50,7 @@ internal static class Holds
         return $"If {node} is only cut off, it may hold its services for up to {Seconds(leftMs)} s more, and they would run twice.";
     }
 
-    private static bool MayBeHeld(Group group) => group is { Disabled: false, Takeover: not TakeoverPolicy.Timeout }
+    private static bool MayBeHeld(Topology.Group group) => group is { Disabled: false, Takeover: not TakeoverPolicy.Timeout }
         && group.Resources.Any(resource => !resource.Has(ResourceTraits.NetworkOnly));
 
     /// <summary>Null: a reporting node still hears it, or none ever has.</summary>
@@ -47,4 +62,7 @@ internal static class Holds
     }
 
     private static long Seconds(double ms) => (long)Math.Ceiling(ms / 1_000);
+
+    [GeneratedRegex(@" Its services are held on [^:]+: they keep running for up to \d+ s more\.", RegexOptions.NonBacktracking)]
+    private static partial Regex Described();
 }

@@ -97,8 +97,9 @@ public static class ServiceAddresses
             return new ResolvedAddress(resource, null, null, $"{resource.Address} is not a valid address");
         if ((resource.Device ?? routed[address]) is not { } name)
         {
+            // A link that is set down loses its routes, and its IPv6 addresses too.
             return new ResolvedAddress(resource, null, null,
-                $"no interface of this node has a network that holds {address}; name one in the resource {resource.Name}");
+                $"the link to {address} is down, or no interface has its network; in that case name one in the resource {resource.Name}");
         }
 
         var prefix = resource.PrefixLength ?? (address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork ? 32 : 128);

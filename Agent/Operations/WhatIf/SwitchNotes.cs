@@ -12,20 +12,37 @@ internal sealed class SwitchNotes(VirtualCluster cluster, ClusterTopology topolo
     {
         List<Sentence> harms = [.. topology.Groups.SelectMany(Stops), .. Fencings(), .. watchdogs.Select(Reset).OfType<Sentence>()];
         if (harms.Count == 0 && cluster.IsWhole)
-            yield return $"The reboot of the switch stops no service, and no node is fenced or reset.";
+            yield return $"Clients get no answer while the switch is down. Its reboot stops no service, and no node is fenced or reset.";
         foreach (var harm in harms.Take(ProblemLimits.Most))
             yield return harm;
+        if (HeldThroughout() is [_, ..] held)
+            yield return $"The services of {string.Join(", ", held)} are held: they keep running, and resume when the network is back.";
         yield return $"All network links and fence devices are assumed to use this switch. A heartbeat path that avoids it keeps quorum.";
     }
 
     private static bool StopsService(HostStep step) => !step.Starts && GroupServices.IsService(step.Resource);
 
+    private static List<string> NodesOf(IEnumerable<HostStep> steps) =>
+        [.. steps.Select(step => step.Node).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+
+    private IEnumerable<HostStep> ServiceSteps(Group group) =>
+        cluster.Steps.Where(step => GroupServices.IsService(step.Resource) && group.Resources.Any(own => own.Name == step.Resource.Name));
+
+    private List<string> HeldThroughout()
+    {
+        var held = cluster.Told.Where(told => told.Kind == EventKind.GroupHeld).Select(told => told.Data["group"]).ToHashSet();
+        var undisturbed = topology.Groups.Where(group => held.Contains(group.Name) && !ServiceSteps(group).Any());
+        return [.. undisturbed.Select(group => group.Name).Take(ProblemLimits.Most)];
+    }
+
     private IEnumerable<Sentence> Stops(Group group)
     {
-        var nodes = cluster.Steps.Where(step => StopsService(step) && group.Resources.Any(own => own.Name == step.Resource.Name))
-            .Select(step => step.Node).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
-        foreach (var alike in nodes.GroupBy(node => LimitOf(group, node)))
-            yield return $"The services of {group.Name} stop on {string.Join(", ", alike)}. {Why(alike.Key)}";
+        var restartedOn = NodesOf(ServiceSteps(group).SkipWhile(step => step.Starts).Where(step => step.Starts));
+        foreach (var alike in NodesOf(ServiceSteps(group).Where(StopsService)).GroupBy(node => LimitOf(group, node)))
+        {
+            Sentence stop = $"The services of {group.Name} stop on {string.Join(", ", alike)}. {Why(alike.Key)}";
+            yield return restartedOn.Count == 0 ? stop : Sentence.Join([stop, $"They start again on {string.Join(", ", restartedOn)}."]);
+        }
     }
 
     /// <summary>A copy stops with its primary role.</summary>

@@ -54,7 +54,9 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         var (verdict, cause) = (view.Verdict, view.LeadingCause);
         if (IsInstalling(view))
             return new(verdict.Grade, words.Say("Headline_Installed", verdict.Data), words.Say("Headline_StartsItself"), cause, null);
-        var last = LastMove(view.Status.Failovers);
+
+        // In a pause of the network the VIPs wait for their owners, so their absence is no failover.
+        var last = NetworkSilence.IsTotal(view) ? null : LastMove(view.Status.Failovers);
         if (last is not null && IsResult(view, last, cause) && !IsBefore(view, last, cause))
         {
             var why = words.Say("Headline_" + cause!.Problem.Code, ("node", last.From));

@@ -48,7 +48,7 @@ internal static class PreviewVerb
 
     public static IEnumerable<string> Lines(WhatIfAnswer answer) =>
     [
-        .. answer.Partitions.Select(p => $"Partition {string.Join(", ", p.Members)}: {(p.Quorate ? "with" : "WITHOUT")} quorum"),
+        .. answer.Partitions.Select(p => $"Partition {string.Join(", ", p.Members)}: {(p.Quorate ? "with" : "WITHOUT")} quorum afterwards"),
         .. Table.Of(["GROUP", "NOW", "THEN", "DOWNTIME"],
             answer.Groups.Select(g =>
                 new[] { g.Group, g.Before ?? "nowhere", g.After ?? "nowhere", g.GapMs is { } ms ? $"{ms:0} ms" : null })),

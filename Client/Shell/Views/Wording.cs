@@ -32,6 +32,7 @@ internal static class Wording
         Opening(verdict)
         + (verdict.Data.TryGetValue("clients", out var clients)
             ? " " + Say("VerdictClients", verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data) : "")
+        + (verdict.Data.ContainsKey("held") ? " " + Say("VerdictHeld", variant: null, verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
 
     public static string Outcome(ClientOutcome one) =>

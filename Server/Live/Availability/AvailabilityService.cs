@@ -40,8 +40,11 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
         return Answers.Ok(new ClusterAvailability(range.From, range.To,
             sums.ConvertAll(sum => sum with { Outages = [.. sum.Outages.Take(limit).Select(Shown)] })));
 
-        Outage Shown(Outage outage) =>
-            outage with { Cause = WithoutSecrets(outage.Cause, there), Change = preceding.GetValueOrDefault(outage.StartedAt) };
+        Outage Shown(Outage outage) => outage with
+        {
+            Cause = WithoutSecrets(outage.Cause, there),
+            Change = IncidentService.MayFollowChange(outage.Cause) ? preceding.GetValueOrDefault(outage.StartedAt) : null,
+        };
     }
 
     /// <summary>For each subject, in their order, how each of the periods was spent.</summary>

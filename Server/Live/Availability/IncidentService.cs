@@ -21,6 +21,9 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         return Answers.Ok(await PageAsync(there, query, before, cancellationToken));
     }
 
+    /// <summary>A pause of the network has ended by itself, so undoing a change would mend nothing.</summary>
+    internal static bool MayFollowChange(OutageCause cause) => cause.Code != EventKind.NetworkPaused;
+
     /// <summary>All that are kept, newest first. Pass those that a user gets through <see cref="ExplainAsync"/>.</summary>
     /// <param name="subject">The name of a group or virtual service; empty for all.</param>
     internal async Task<List<Incident>> ListAsync(
@@ -55,7 +58,7 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         return [.. incidents.Select(one => one with
         {
             Cause = AvailabilityService.WithoutSecrets(one.Cause, cluster),
-            Change = preceding.GetValueOrDefault(one.StartedAt),
+            Change = MayFollowChange(one.Cause) ? preceding.GetValueOrDefault(one.StartedAt) : null,
         })];
     }
 

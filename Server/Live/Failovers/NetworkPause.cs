@@ -22,6 +22,11 @@ internal sealed record NetworkPause(ClusterEvent Report)
         return isExplained && pause.Includes(stop) ? pause : null;
     }
 
+    /// <summary>The reported pause that includes this moment, if any.</summary>
+    /// <param name="order">As <see cref="NodeEvent.Order"/>.</param>
+    public static NetworkPause? Around(long order, IEnumerable<ClusterEvent> history) => history
+        .Where(e => e.Kind == EventKind.NetworkPaused).Select(e => new NetworkPause(e)).FirstOrDefault(pause => pause.Includes(order));
+
     /// <summary>A node has just regained its lease, so a report may still come.</summary>
     /// <param name="history">Oldest first.</param>
     /// <param name="now">As <see cref="NodeEvent.Order"/>.</param>
@@ -39,8 +44,7 @@ internal sealed record NetworkPause(ClusterEvent Report)
     }
 
     /// <summary>It happened in the pause, or in the recovery from it.</summary>
-    public bool Includes(ClusterEvent e) =>
-        e.Order <= Report.Order && e.Order >= Report.Order - ReportedWithinMicroseconds - (DurationMs * 1_000);
+    public bool Includes(ClusterEvent e) => Includes(e.Order);
 
     /// <summary>The group has moved or restarted.</summary>
     public bool Names(string group) => Report.List("groups").Contains(group, StringComparer.Ordinal);
@@ -52,6 +56,8 @@ internal sealed record NetworkPause(ClusterEvent Report)
             return $"The network paused for {seconds} s. Moved or restarted: {groups}.";
         return $"The network paused for {seconds} s. Nothing moved.";
     }
+
+    private bool Includes(long order) => order <= Report.Order && order >= Report.Order - ReportedWithinMicroseconds - (DurationMs * 1_000);
 
     private static bool HadLostLease(string node, IEnumerable<ClusterEvent> earlier) =>
         earlier.LastOrDefault(e => e.Node == node && e.Kind is EventKind.LeaseLost or EventKind.AgentStarted)?.Kind == EventKind.LeaseLost;

@@ -125,12 +125,14 @@ internal static class GroupRules
             || group.Plan?.Candidates.Any(c => c.Reason is "failed" or "stopped-by-failure") == true;
         var report = view.ReportOf(node)!;
         var last = LastFailure(node);
-        var needsCleanup = failed.Exists(r => !CopyRules.ClearsItself(view.ReportOf(r.Node)!, group, r.Report));
+        var lacksOnlyLinks = failed.TrueForAll(r => LacksCarrier(r.Report));
+        var needsCleanup = !lacksOnlyLinks && failed.Exists(r => !CopyRules.ClearsItself(view.ReportOf(r.Node)!, group, r.Report));
         yield return new(ProblemCode.GroupFailed, excludes ? Warning : Info, SubjectKind.Group, group.Name,
             ByReason(failed.Select(r => (r.Node, ErrorOf(r.Node, r.Report))), (some, error) => error is null
                 ? (Sentence)$"Group {group.Name} has failed on {some}."
                 : $"Group {group.Name} has failed on {some}: {error}"),
             needsCleanup ? ProblemRemedies.CleanUp(group.Name, Names(nodes))
+                : lacksOnlyLinks ? ProblemRemedies.RestoreLink(Names(nodes))
                 : FixCondition(view, group, failed.Select(r => (view.ReportOf(r.Node)!, r.Report.FailedResource!))))
         {
             Nodes = nodes,
@@ -145,6 +147,9 @@ internal static class GroupRules
         Sentence? ErrorOf(string on, GroupReport state) =>
             (state.Error ?? LastFailure(on)?.Detail) is { Length: > 0 } error ? Detail(state, error) : null;
     }
+
+    /// <summary>The agent clears this failure when the carrier is back.</summary>
+    private static bool LacksCarrier(GroupReport report) => KeyedText.Of(report.Error)?.Key == "condition.no-carrier";
 
     /// <summary>The group serves without its last resources. Where one has failed, the node retries it and nothing moves.</summary>
     private static IEnumerable<Finding> Unfinished(ClusterView view, GroupView group) =>

@@ -54,6 +54,7 @@ internal static class QuorumRules
 
         var bringBack = ProblemRemedies.BringMissingBack(Some(missing));
         var remedy = removed ? ProblemRemedies.ResetVotes(Names(status.Nodes.Select(node => node.Name)))
+            : NetworkSilence.IsTotal(view) ? ProblemRemedies.RestoreNetwork
             : missing.Exists(view.IsReporting) ? Sentence.Join([bringBack, ProblemRemedies.RestoreHeartbeats])
             : missing.Count > 0 ? Sentence.Join([bringBack, ProblemRemedies.GiveUpVoters])
             : ProblemRemedies.CheckQuorum;

@@ -12,7 +12,7 @@ internal static class ServiceRules
 {
     public static IEnumerable<Finding> Of(ClusterView view) =>
     [
-        .. FailedChecks(view),
+        .. NetworkSilence.IsTotal(view) ? [] : FailedChecks(view),
         .. view.Reports.SelectMany(report => LostServers(view, report)),
         .. view.Services.Select(service => Dead(view, service)).OfType<Finding>(),
         .. NotHeld(view.Status.Topology),

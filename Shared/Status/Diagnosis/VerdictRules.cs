@@ -61,6 +61,9 @@ internal static class VerdictRules
             data["reason"] = "active-active";
         if (word == VerdictWord.WaitingForAgents && view.Reports.Count > 0)
             data["reason"] = Installation.Reason;
+        Holds.AddTo(data, view);
+        if (word == ProblemCode.NoQuorum && data.ContainsKey("held") && !data.ContainsKey("reason"))
+            data["variant"] = "held";
         var grade = worst is null ? "good"
             : word is "blind" or "waiting-for-agents" ? "unknown"
             : worst.Severity == ProblemSeverity.Critical ? "bad" : "warn";

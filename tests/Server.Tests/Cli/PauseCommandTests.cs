@@ -24,6 +24,7 @@ public sealed class PauseCommandTests(PortalFixture portal)
         cluster.Show(healthy.With("lb1", report => report with { Groups = [held], Addresses = [] }));
         await portal.UntilAsync(_name, status => status.Problems!.Any(problem => problem.Code == ProblemCode.GroupDown));
         Assert.Matches(@"(?s)vip +held +lb1.*vip on lb1 \(42 s left\)", await user.OkAsync("status"));
+        Assert.Contains("are held: they keep running for up to 42 s more", await user.OkAsync("status"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -36,14 +37,22 @@ public sealed class PauseCommandTests(PortalFixture portal)
             TestAgent.Event(1, EventKind.GroupStarted, 0, ("group", "vip")),
             TestAgent.Event(2, EventKind.LeaseLost, 0, ("groups", "vip")),
             TestAgent.Event(3, EventKind.GroupStopping, 0, ("group", "vip"), ("reason", "lease-lost")),
-            TestAgent.Event(4, EventKind.LeaseGained),
-            TestAgent.Event(5, EventKind.GroupStarted, 0, ("group", "vip")),
-            TestAgent.Event(6, EventKind.NetworkPaused, 0, ("durationMs", "4100"), ("groups", "")));
+            TestAgent.Event(4, EventKind.PoolLow, 0, ("service", "web"), ("up", "0"), ("minimum", "1")),
+            TestAgent.Event(5, EventKind.FallbackOn, 0, ("service", "web")),
+            TestAgent.Event(6, EventKind.LeaseGained),
+            TestAgent.Event(7, EventKind.GroupStarted, 0, ("group", "vip")),
+            TestAgent.Event(8, EventKind.FallbackOff, 0, ("service", "web")),
+            TestAgent.Event(9, EventKind.NetworkPaused, 0, ("durationMs", "4100"), ("groups", "")),
+            TestAgent.Event(10, EventKind.PoolRestored, 0, ("service", "web"), ("up", "2"), ("minimum", "1")));
 
         await receiver.ToldAsync(Told);
         using var user = await UserAsync();
         Assert.Contains(Told, await user.OkAsync("events"), StringComparison.Ordinal);
-        Assert.Single(receiver.Requests);
+
+        // Messages keep their order, so this later one shows that no other is on its way.
+        await owner.EventsAsync(TestAgent.Event(11, EventKind.PoolLow, 0, ("service", "api"), ("up", "0"), ("minimum", "1")));
+        await receiver.ToldAsync("api");
+        Assert.Equal([EventKind.NetworkPaused, EventKind.PoolLow], receiver.Alerts.Select(alert => (string?)alert["kind"]));
     }
 
     private async Task<CliUser> UserAsync()

@@ -1,4 +1,6 @@
 using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Client.Model.Live;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Live.Failovers;
@@ -36,6 +38,36 @@ public sealed class PauseTests
         Assert.Matches("held on host1: they keep running for up to (49|50) s more", problem.Message);
     }
 
+    [Fact]
+    public void The_headline_of_a_pause_has_the_hold_and_blames_no_node()
+    {
+        var status = After("the switch reboots\nafter 12 s").Status;
+        var unfinished = new FailoverStory { Id = 1, Group = "vip", From = "host1", Cause = "node-lost", StartedAt = status.At };
+        var view = ClusterView.Of(status with { Failovers = [unfinished] });
+
+        var headline = Headline.Of(view, status.At, new TextBook<Strings>());
+        Assert.Matches("so no VIP answers. The services of web, batch are held: they keep running for up to (49|50) s more", headline.Text);
+        Assert.Null(headline.Move);
+        Assert.StartsWith("No node hears any other.", headline.Cause!.Next.Remedy.Message, StringComparison.Ordinal);
+        var failure = Assert.Single(view.Problems, problem => problem.Code == ProblemCode.GroupFailed);
+        Assert.Equal(new("Restore the link of host1. The failure then clears by itself.", null), failure.Remedy);
+        var alerts = AlertConditions.Of(status, status.At, silenceSeconds: 45);
+        Assert.Equal([ProblemCode.GroupDown, ProblemCode.NoQuorum], alerts.Select(alert => alert.Kind).Distinct().Order());
+    }
+
+    [Fact]
+    public void With_a_delayed_failback_a_flapping_link_moves_a_vip_once()
+    {
+        const string flap = "the link goes down on host1\nafter 1 s\nthe link is back on host1\nafter 6 s\n";
+        const string calm = "A flap.\n3 nodes\nfailback after 60 s\ngroup vip of 192.0.2.1\nstart\nafter 90 s\n";
+        var simulated = new SimulatedCluster(calm + flap + flap);
+        simulated.Actions.ToList().ForEach(simulated.Do);
+        Assert.Equal(["host2"], simulated.Cluster.Owners("vip"));
+
+        simulated.Do("after 90 s");
+        Assert.Equal(["host1"], simulated.Cluster.Owners("vip"));
+    }
+
     [Theory]
     [InlineData(12, null, "for up to 50 s more")]
     [InlineData(63, null, "^$")]
@@ -67,6 +99,7 @@ public sealed class PauseTests
         var spans = EventGaps.WithNewest([], events, status).GroupBy(span => span.KindAndName);
         var incident = Assert.Single(Incidents.Shared(spans.SelectMany(own => Incidents.Of(own.Key, own, status.At))));
         Assert.Equal($"The network paused for {seconds} s. {result}.", incident.Cause.Message);
+        Assert.False(IncidentService.MayFollowChange(incident.Cause));
         Assert.Equal(restarts > 0, incident.FailoverId is not null);
         Assert.InRange(incident.DowntimeMs!.Value / 1_000.0, seconds - 2, seconds + 1.5);
 

@@ -42,7 +42,7 @@ internal static class RemedyCases
         new(ClusterSilent, "off", $"{Web} | power off host1, host2, host3", "the nodes are up => power on host1, host2, host3"),
         new(NoQuorum, "off", $"{Web} | power off host2, host3", "missing nodes back: (host2, host3) => power on $1"),
         new(NoQuorum, "cut", $"{Web} | cut host1 from host2, host3 | cut host2 from host3",
-            "Restore the heartbeats => heal the network"),
+            "No node hears any other => heal the network"),
         new(NoQuorum, "gone for good", $"{Web} | power off host2, host3",
             "back: (host.), (host.).*gone for good.*remove them => revise on host1 alone: remove $1; remove $2",
             "off for good, run '(.*?)' and '(.*?)' on all of (host.), and only then '(.*?)' => $3 runs $1 | after 10 s"

@@ -18,7 +18,7 @@ public sealed class SwitchRebootTests
     [InlineData(Trio + Web, 1, Harmless)]
     [InlineData(Trio + Web, 30, Harmless)]
     [InlineData(Trio + Database, 30, Harmless)]
-    [InlineData(Trio + Web, 90, "web stop on host1. timing.holdMs limits their hold to 60 s")]
+    [InlineData(Trio + Web, 90, "web stop on host1. timing.holdMs limits their hold to 60 s. They start again on host1.")]
     [InlineData(Trio + Web + "web is taken over by timeout", 30, "another node may start them without fencing")]
     [InlineData(Trio + Web + "the fence device is fence_scsi", 30, "storage or network fencing")]
     [InlineData(Trio + Web + "host1 has a watchdog of 11 s", 30, "The watchdog limits their hold to 0 s")]
@@ -55,6 +55,16 @@ public sealed class SwitchRebootTests
         var answer = Ask(status, 30);
         Assert.StartsWith(note, answer.Notes[1], StringComparison.Ordinal);
         Assert.Equal(owner, answer.Groups[0].After);
+    }
+
+    [Theory]
+    [InlineData(30, true)]
+    [InlineData(90, false)]
+    public void A_group_that_is_held_throughout_is_named(int seconds, bool isNamed)
+    {
+        var notes = Ask(Started(Trio + Web).Status, seconds).Notes;
+
+        Assert.Equal(isNamed, notes.Any(note => note.StartsWith("The services of web are held", StringComparison.Ordinal)));
     }
 
     [Fact]
