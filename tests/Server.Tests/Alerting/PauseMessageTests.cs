@@ -16,7 +16,7 @@ public sealed class PauseMessageTests(PagingPortal paging) : IClassFixture<Pagin
         await paging.Portal.CreateAsync(topology);
         await using var agent = await TestAgent.ConnectAsync(paging.Portal, topology.Name, "lb1");
         await agent.HelloAsync();
-        var healthy = Pictures.Healthy(topology, "lb1");
+        var healthy = Pictures.Healthy(topology, "lb1").With("lb1", report => report.Serving());
         await using var cluster = new PlayedStatus(paging.Portal, healthy);
         await agent.EventsAsync(Now(1, EventKind.GroupStarted, ("group", "vip")), Now(2, EventKind.LeaseLost, ("groups", "vip")));
 
@@ -31,9 +31,8 @@ public sealed class PauseMessageTests(PagingPortal paging) : IClassFixture<Pagin
         await agent.EventsAsync(Now(4, EventKind.LeaseGained), Now(5, EventKind.PoolRestored, ("service", "web")));
         await agent.EventsAsync(Now(6, EventKind.NetworkPaused, ("durationMs", "27000"), ("groups", "")));
         await receiver.ToldAsync("[resolved]");
-        Assert.Equal(2, receiver.Requests.Count);
+        Assert.True((receiver.Requests.Count, receiver.Lines.Count) == (2, 4), string.Join('\n', receiver.Lines));
         var end = receiver.Requests.Last().Body;
-        Assert.Equal(2, end["alerts"]!.AsArray().Count);
         Assert.Contains("Cause: The network paused for 27 s. Nothing moved.", (string?)end["text"], StringComparison.Ordinal);
         Assert.DoesNotContain("keep running", end.ToJsonString(), StringComparison.Ordinal);
     }

@@ -59,7 +59,7 @@ public sealed class PauseTests
     public void With_a_delayed_failback_a_flapping_link_moves_a_vip_once()
     {
         const string flap = "the link goes down on host1\nafter 1 s\nthe link is back on host1\nafter 6 s\n";
-        const string calm = "A flap.\n3 nodes\nfailback after 60 s\ngroup vip of 192.0.2.1\nstart\nafter 90 s\n";
+        const string calm = "A flap.\n3 nodes\nfailback after 60 s\ngroup vip of 192.0.2.1\nvip prefers host1\nstart\nafter 90 s\n";
         var simulated = new SimulatedCluster(calm + flap + flap);
         simulated.Actions.ToList().ForEach(simulated.Do);
         Assert.Equal(["host2"], simulated.Cluster.Owners("vip"));
