@@ -63,7 +63,8 @@ public static class Sentences
             return "";
 
         // The command lines say "It" for the VIP, and scripts wait for those words. A page names the subject.
-        var key = evidence.TryGetValue("evidence", out var kind) ? "Evidence_" + kind : "VerdictClients_" + clients;
+        var family = evidence.ContainsKey("evidenceOf") ? "EvidenceOf_" : "Evidence_";
+        var key = evidence.TryGetValue("evidence", out var kind) ? family + kind : "VerdictClients_" + clients;
         return localizer.Say(key, evidence);
     }
 

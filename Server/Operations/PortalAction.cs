@@ -53,7 +53,12 @@ internal sealed class PortalAction(
         run.Find(step.Findings(end));
         if (step.Stopped(end).ToList() is [_, ..] stopped)
             run.Tell(operation => operation with { StoppedGroups = stopped });
-        if (step.Shortfall(end) is not { } shortfall)
+        TellShortfall(step.Shortfall(end));
+    }
+
+    private void TellShortfall(Sentence? shortfall)
+    {
+        if (shortfall is null)
             return;
         run.Find([shortfall]);
         run.Tell(operation => operation with { Shortfall = Sentence.Text(shortfall) });
@@ -75,6 +80,7 @@ internal sealed class PortalAction(
         if (plan.Command is not { } command)
             return;
         var errors = new List<Sentence>();
+        var answers = new List<(string, CommandResult)>();
         foreach (var node in plan.Nodes)
         {
             run.Step(node, OperationState.Running);
@@ -83,12 +89,15 @@ internal sealed class PortalAction(
             run.Step(node, answer.Ok ? OperationState.Done : OperationState.Failed, error);
             if (error is not null)
                 errors.Add(error);
+            if (answer.Value is { } result)
+                answers.Add((node, result));
             if (answer.Value?.Findings is { Count: > 0 } findings)
                 run.Find(findings.Select(Sentence.Reported).Select(f => plan.Nodes.Count > 1 ? (Sentence)$"{node}: {f}" : f));
         }
 
         if (errors.Count > 0)
             throw new OperationFailedException(Sentence.Join(errors));
+        TellShortfall(plan.ShortfallOfAnswers(answers));
     }
 
     /// <summary>A small change fits any document: when someone else was first it is made to theirs.</summary>

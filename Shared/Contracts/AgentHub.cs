@@ -114,6 +114,10 @@ public sealed record CommandResult(bool Ok, string? Error = null, IReadOnlyList<
     /// <value>For describe-agent.</value>
     public AgentDescription? Description { get; init; }
 
+    /// <value>For run-check and self-test: the real servers that fail, as address:port. They need not make the command fail.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? FailedServers { get; init; }
+
     /// <value>For check-draft.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DraftAnswer? Draft { get; init; }

@@ -64,7 +64,7 @@ public static class RemedyGuide
         ProblemCode.GroupPinned => [Release],
         ProblemCode.ConditionFailed => [FixCondition(Node)],
         ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight, AwaitTable(Node), HoldService],
-        ProblemCode.ServerDown => [StartServer, PrepareServer],
+        ProblemCode.ServerDown => [StartServer, PrepareServer, ReturnToService("SERVER")],
         ProblemCode.ServersUnreachable => [ReachServers(Node)],
         ProblemCode.ResourceImpaired => [RepairResource],
         ProblemCode.PingGroupDown => [CheckPingGroup],

@@ -29,6 +29,7 @@ public sealed class CheckNowTests
         Assert.Collection((await Run("www")).Findings!,
             line => Assert.Matches(@"^127\.[0-9.]+:2000 is up after [0-9.]+ ms: connected$", line),
             line => Assert.Matches(@"^127\.[0-9.]+:2001 is down after [0-9.]+ ms: connection refused$", line));
+        Assert.Equal([$"{server.EndPoint.Address}:2001"], (await Run("www")).FailedServers);
         Assert.Single((await Run("www", "second")).Findings!);
         Assert.Equal("www has no real server third.", (await Run("www", "third")).Error);
         Assert.Equal("There is no virtual service ftp in this node's revision.", (await Run("ftp")).Error);

@@ -146,6 +146,7 @@ public sealed class ClusterPageTests : Circuit
 
         var page = Press(Visit("services/http"), "#servers tbody tr:first-child", "Return to service…");
 
+        Assert.Equal("Return to service…", page.Find("#servers tbody tr:first-child .actions > button").TextContent);
         Assert.Equal("app17 can be switched off.", page.Find(".operation .findings").TextContent);
         Assert.Contains("ends its drains in all services", page.Markup);
         Assert.Equal("clusterportal in-service app17 -c web-pair", page.Find(".cli pre").TextContent);

@@ -73,6 +73,8 @@ public sealed class AdmissionTests : IAsyncLifetime
         _cluster["d1"].Director.Follow(Cluster.Topology(overruled));
         _cluster.AssertServed();
         await _cluster.AssertSelfTestAsync(ok: true, "but not a test from", "selfTest is false");
+        var result = await _cluster.Network["d1"].Do(() => _cluster["d1"].Director.SelfTestAsync("web"));
+        Assert.StartsWith(Cluster.Real(2).Address + ":", Assert.Single(result.FailedServers!), StringComparison.Ordinal);
 
         _cluster.Network["r2"].Run("ip", "route", "add", "blackhole", "10.77.0.1");
         Wait.Until(() => ReportOf("d1") is { State: CheckState.Down, FailsSelfTest: null }, "its health check still counts");

@@ -107,6 +107,21 @@ public sealed class AgentHubTests(PortalFixture portal)
     }
 
     [Fact]
+    public async Task A_check_that_finds_a_server_down_succeeds_and_names_it_last()
+    {
+        await portal.CreateAsync(Samples.Topology(_cluster));
+        await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
+        var answer = new CommandResult(true) { FailedServers = ["192.0.2.22:80"] };
+        agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand _) => Task.FromResult(answer));
+        await portal.UntilAsync(_cluster, s => s.Nodes[0].Connected);
+
+        var started = await portal.ActAsync(_cluster, OperationKind.RunCheck, new { service = "http", node = "lb1" });
+
+        var ended = await portal.EndedAsync(_cluster, started);
+        Assert.Equal((OperationState.Done, "The health check of 192.0.2.22:80 fails on lb1."), (ended.State, ended.Shortfall));
+    }
+
+    [Fact]
     public async Task A_revoked_agent_is_cut_off_and_stays_out()
     {
         await portal.CreateAsync(Samples.Topology(_cluster));

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -24,6 +25,22 @@ public sealed class ServedEvidenceTests
     {
         var data = View(Check with { Shows = shown }).Verdict.Data;
         Assert.Equal(("served", evidence), (data["clients"], data.GetValueOrDefault("evidence")));
+    }
+
+    [Fact]
+    public void The_verdict_names_the_VIP_that_the_weakest_evidence_is_about()
+    {
+        const string jobs = "192.0.2.240";
+        var second = new Group { Name = "jobs", Resources = [new IpResource { Name = "jobs-vip", Address = jobs }] };
+        var ping = new VipObservation("jobs", ClientTest.Echo, Answered) { Addresses = [jobs], Worked = true };
+        var status = Pictures.Healthy(Checked with { Groups = [Checked.Groups[0], second] }, "lb1")
+            .With("lb1", r => r.Serving())
+            .With("lb1", r => r with { Addresses = [r.Addresses[0], r.Addresses[0] with { Address = jobs }] })
+            .With("lb2", r => r with { Observations = [Check, ping] });
+
+        Assert.EndsWith($"At {jobs}, ping is answered, but no test reaches the service.",
+            Wording.Sentence(ClusterView.Of(status).Verdict), StringComparison.Ordinal);
+        Assert.DoesNotContain("evidenceOf", View(Check with { Shows = ServedEvidence.Ping }).Verdict.Data);
     }
 
     [Theory]

@@ -144,12 +144,14 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     {
         var planned = new ActionPlanner(request, status).Plan();
         var action = planned.Value ?? throw new AgentException(planned.Error!.Message);
+        IReadOnlyList<(string, CommandResult)> answers = [];
         if (action.WholeChange is null)
-            await CommandAsync(request, action, watch);
+            answers = await CommandAsync(request, action, watch);
         else
             await ChangeAsync(request, action, watch);
+        var shortfall = watch.Shortfall ?? action.ShortfallOfAnswers(answers);
         if (!IsDryRun)
-            Terminal.Line($"{request.Kind} {action.Subject}: {watch.Shortfall?.ToString() ?? (Waits ? "done" : "requested")}");
+            Terminal.Line($"{request.Kind} {action.Subject}: {shortfall?.ToString() ?? (Waits ? "done" : "requested")}");
     }
 
     private async Task ChangeAsync(OperationRequest request, ActionPlan first, ActionWatch watch)
@@ -188,7 +190,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     }
 
     /// <summary>Every agent is asked, whatever the others say.</summary>
-    private async Task CommandAsync(OperationRequest request, ActionPlan action, ActionWatch watch)
+    private async Task<List<(string, CommandResult)>> CommandAsync(OperationRequest request, ActionPlan action, ActionWatch watch)
     {
         var results = action.Nodes.Select(node => (Node: node, Result: Members.Ask(node, action.Command!))).ToList();
         Terminal.Lines(results.SelectMany(one => one.Result?.Findings ?? [], (one, finding) => $"{one.Node}: {finding}"));
@@ -197,5 +199,6 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         NextStep.Print(request);
         if (Waits)
             await watch.FollowAsync(action, revision: 0);
+        return results.ConvertAll(one => (one.Node, one.Result!));
     }
 }

@@ -70,6 +70,8 @@ internal static class SelfTestCommand
     {
         if (!result.Ok)
             return result.Error ?? "does not work as it should";
+        if (result.FailedServers is [_, ..] failed)
+            return $"the test fails for {string.Join(", ", failed)}";
         return hasServedClient ? "works" : "no fault found";
     }
 }

@@ -25,6 +25,7 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
 
     private readonly List<Sentence> _findings = [];
     private readonly List<(IPEndPoint Service, IpvsDestination Server)> _answering = [];
+    private readonly List<string> _failedServers = [];
     private readonly ServerTest _test = new(kernel, ipvs, declared, nodes);
     private IPAddress? _nobody;
     private bool _ok = true;
@@ -67,7 +68,7 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
                 JudgeClients(holder.Address);
             }
 
-            return CommandResult.Found(_ok, _findings);
+            return CommandResult.Found(_ok, _findings) with { FailedServers = _failedServers };
         }
         catch (Exception e) when (e is KernelException or SocketException)
         {
@@ -132,6 +133,8 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
 
         // The director keeps a server that fails this test out of the table, so the test also tries those that are out.
         var result = _test.Run(server, ServerTest.AnswerTime);
+        if (result.Outcome == ServerOutcome.Fails || (result.Outcome == ServerOutcome.Down && Service.Protocol == IpvsProtocol.Tcp))
+            _failedServers.Add(IpvsCompiler.ServerName(Service, server));
         if (result.Outcome == ServerOutcome.Fails && server.SelfTest == false)
             Good($"{result.Finding} It gets clients all the same, because its selfTest is false.");
         else if (result.Outcome == ServerOutcome.Fails)
@@ -157,6 +160,12 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     {
         const int mostEntries = 10_000;
         const int leastHung = 5; // a port scan leaves fewer
+        if (ipvs is IForwardingTable)
+        {
+            Good($"The demo's forwarder lists no connections, so this test cannot see whether clients are served.");
+            return;
+        }
+
         var own = kernel.Addresses.List().Select(one => one.Address).ToHashSet();
         var clients = ipvs.EnumerateConnections().Take(mostEntries)
             .Where(one => one.Virtual.Address.Equals(vip) && (Service.Port == 0 || one.Virtual.Port == Service.Port))

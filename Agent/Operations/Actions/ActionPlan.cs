@@ -49,6 +49,9 @@ internal sealed record ActionPlan(string Subject)
     /// <value>Asked with <see cref="Findings"/>: the state that was reached instead of the purpose; null: that is met.</value>
     public Func<ClusterStatus, Sentence?> Shortfall { get; init; } = static _ => null;
 
+    /// <value>Like <see cref="Shortfall"/>, for an action whose result is the nodes' answers to its <see cref="Command"/>.</value>
+    public Func<IReadOnlyList<(string Node, CommandResult Answer)>, Sentence?> ShortfallOfAnswers { get; init; } = static _ => null;
+
     /// <value>Asked when the action fails or runs out of time: what returns the service that it has cost; null: it has cost none.</value>
     public Func<ClusterStatus, ActionPlan?> Undo { get; init; } = static _ => null;
 

@@ -280,6 +280,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             Nodes = connected,
             Command = new AgentCommand(default, request.Kind) { Service = service.Name, RealServer = request.RealServer },
             AnswerWithin = ChecksTake,
+            ShortfallOfAnswers = answers => FailedServers.Tell(request.Kind, answers),
         });
     }
 

@@ -178,6 +178,8 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, DraftRev
             || (view.ReportOf(move.From ?? "")?.Table.SyncUnheard is not null
                 && view.ReportOf(move.To ?? "")?.Table.SyncUnheard?.Contains(move.From, StringComparer.Ordinal) == true);
         var open = row.Destinations.Sum(destination => (long)destination.ActiveConnections);
+        if (open == 0)
+            return move;
         var fate = !HasSync(delta.Before, move.Group) || !HasSync(delta.After, nextGroup)
             ? (Sentence)$"Its connections (now {open}) are reset, because the group has no syncDaemon."
             : isFaulty ? (Sentence)$"Its connections (now {open}) may be reset, because their synchronisation does not work."

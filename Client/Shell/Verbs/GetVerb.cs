@@ -14,7 +14,7 @@ internal sealed record GetVerb(string Name, string Description, Listing Listing,
         new("groups", "List the groups, where they run and why.", Listing.Groups, view => view.Groups()),
         new("services", "List the virtual services and how many real servers are up.", Listing.Services, view => view.Services()),
         new("real-servers", "List each service's real servers, and whether they get new connections.",
-            new("service", "server", "drained", "check", "serving"), view => view.RealServers()),
+            new("service", "server", "drained", "check=health", "serving", "name"), view => view.RealServers()),
     ];
 
     public static Command Topology() => new("topology", "Print the topology, with secrets masked.");

@@ -141,17 +141,23 @@ internal sealed partial class StatusView
         };
     }
 
-    private static JsonObject ServerRow(VirtualService service, RealServer server, ServiceView? directed)
+    private JsonObject ServerRow(VirtualService service, RealServer server, ServiceView? directed)
     {
         var name = IpvsCompiler.ServerName(service, server);
+        var check = directed?.Checks.FirstOrDefault(c => c.RealServer == name);
+        var state = check is null ? null : Wording.Of(check.State);
+        var node = ServerMachines.Of(_status.Topology).At(name) is { IsNode: true } machine ? machine.Name : null;
         return new JsonObject
         {
             ["service"] = service.Name,
             ["server"] = name,
             ["address"] = IPAddress.Parse(server.Address).ToString(),
             ["drained"] = server.Drain,
-            ["check"] = directed?.Checks.FirstOrDefault(c => c.RealServer == name) is { } check ? Wording.Of(check.State) : null,
+            ["check"] = state,
             ["serving"] = directed?.Row?.Destinations.Any(d => d.Remote == name && d.Weight > 0),
+            ["name"] = server.Name ?? node,
+            // Scripts wait for the released values of "check", so only this field tells a failed self-test from a failed check.
+            ["health"] = check?.FailsSelfTest == true ? "fails-self-test" : state,
         };
     }
 

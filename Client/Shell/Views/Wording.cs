@@ -31,7 +31,7 @@ internal static class Wording
     public static string Sentence(Verdict verdict) =>
         Opening(verdict)
         + (verdict.Data.TryGetValue("clients", out var clients)
-            ? " " + Say("VerdictClients", verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data) : "")
+            ? " " + Say(EvidenceFamily(verdict), verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
 
     public static string Outcome(ClientOutcome one) =>
@@ -74,6 +74,9 @@ internal static class Wording
             data["address"] = $"{first} (+{more})";
         return Say("Event_" + happened.Kind, variant, data);
     }
+
+    /// <summary>Evidence that is weak for only some VIPs names them, because the others have better.</summary>
+    private static string EvidenceFamily(Verdict verdict) => verdict.Data.ContainsKey("evidenceOf") ? "EvidenceOf" : "VerdictClients";
 
     /// <summary>A long list of VIPs would push their owner off the screen, so it becomes their number.</summary>
     private static string Opening(Verdict verdict)

@@ -38,7 +38,7 @@ internal sealed class DownServers(ClusterView view)
         var checks = ports.SelectMany(port => port.Checks).ToList();
         var service = lead.Check.Service;
         return new(ProblemCode.ServerDown, lead.IsDrained ? Info : Warning, SubjectKind.RealServer, lead.Endpoint,
-            Message(lead, ports), lead.FailsSelfTest ? ProblemRemedies.PrepareServer : ProblemRemedies.StartServer)
+            Message(lead, ports), Remedy(lead))
         {
             OtherSubjects = [.. ports.Select(port => port.Endpoint).Where(endpoint => endpoint != lead.Endpoint)],
             Nodes = [.. checks.Select(found => found.Report.Node).Distinct(StringComparer.Ordinal)],
@@ -55,6 +55,13 @@ internal sealed class DownServers(ClusterView view)
             EndsWithCause = true,
         };
     }
+
+    private static Sentence Remedy(DownPort lead) => lead switch
+    {
+        { FailsSelfTest: true } => ProblemRemedies.PrepareServer,
+        { Machine: { IsNode: false, IsDrained: true } away } => ProblemRemedies.ReturnToService(away.Name),
+        _ => ProblemRemedies.StartServer,
+    };
 
     /// <summary>The port that is the problem's subject. It stays so while others fail too, because a new subject is a new alert.</summary>
     private DownPort Lead(List<DownPort> ports)

@@ -90,12 +90,20 @@ internal static class VerdictRules
         else if (all.Count > 0)
         {
             // A group's check goes to only one of its VIPs. The weakest group or service limits what can be said of the cluster.
-            var weakest = all.GroupBy(one => (one.Group, one.Service)).Min(alike => alike.Max(one => one.Evidence));
+            var subjects = all.GroupBy(one => (one.Group, one.Service)).ToList();
+            var weakest = subjects.Min(alike => alike.Max(one => one.Evidence));
             (data["clients"], data["observers"]) = ("served", Some(all.SelectMany(s => s.AnsweredFor).Distinct(StringComparer.Ordinal)));
             if (weakest is { } shown and not ServedEvidence.Check)
+            {
                 data["evidence"] = shown == ServedEvidence.HealthPath ? "health-path" : shown.ToString().ToLowerInvariant();
+                var weak = subjects.FindAll(alike => alike.Max(one => one.Evidence) == shown);
+                if (weak.Count < subjects.Count)
+                    data["evidenceOf"] = Some(weak.SelectMany(alike => alike).Select(one => one.Service ?? one.Address!));
+            }
             else if (view.Groups.Where(g => g.IsWanted).SelectMany(g => ClientCheck.Of(view.Status.Topology, g.Enabled)).Any(IsRare))
+            {
                 data["evidence"] = "rare-check";
+            }
         }
     }
 

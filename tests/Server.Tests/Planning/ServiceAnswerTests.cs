@@ -1,6 +1,8 @@
 using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Agent.Operations.WhatIf;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -72,6 +74,59 @@ public sealed class ServiceAnswerTests
 
         static ServiceReport Busy(ServiceReport row) =>
             row with { Destinations = [.. row.Destinations.Select(server => server with { ActiveConnections = 7 })] };
+    }
+
+    [Fact]
+    public void The_plan_of_a_move_is_silent_about_connections_that_do_not_exist()
+    {
+        var status = Status(Http, owner: [], standby: []);
+
+        var impacts = new Forecast(status, new(Sample, Sample), new(OperationKind.Standby, "lb1"), new()).Predict().Outlook.Impacts;
+
+        Assert.EndsWith("of downtime.", impacts.Single(i => i.Subject == "http").Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(null, 0)]
+    public void Overruling_a_self_test_is_a_warning_only_while_that_test_fails(bool? failsSelfTest, int warnings)
+    {
+        var status = Status(Http, owner: [Web2], standby: [])
+            .With("lb1", report => report with { Checks = [report.Checks[0], report.Checks[1] with { FailsSelfTest = failsSelfTest }] });
+        var overruled = With(Http with { RealServers = [.. Http.RealServers.Select(server => server with { SelfTest = false })] });
+
+        var found = OverruledSelfTests.Warnings(ClusterView.Of(status), overruled).ToList();
+
+        Assert.Equal(warnings, found.Count);
+        Assert.All(found, one => Assert.Equal(("/virtualServices/0/realServers/1/selfTest", "warning"), (one.Pointer, one.Severity)));
+        Assert.Empty(OverruledSelfTests.Warnings(ClusterView.Of(status), Sample));
+        Assert.Equal("", Effects(status, overruled));
+    }
+
+    [Fact]
+    public void The_list_of_real_servers_names_them_and_tells_a_failed_self_test_from_a_failed_check()
+    {
+        var status = Status(Http, owner: [Web1, Web2], standby: [])
+            .With("lb1", report => report with { Checks = [report.Checks[0], report.Checks[1] with { FailsSelfTest = true }] });
+        var list = GetVerb.OfStatus.Single(verb => verb.Name == "real-servers");
+
+        var rows = list.Rows(new StatusView(status, now: null));
+
+        Assert.All(rows, row => Assert.Equal("down", (string?)row!["check"]));
+        Assert.Collection(list.Listing.Lines(rows),
+            heading => Assert.Matches("^SERVICE +SERVER +DRAINED +CHECK +SERVING +NAME$", heading),
+            first => Assert.Matches(" down +false +web1$", first),
+            second => Assert.Matches(" fails-self-test +false +web2$", second));
+    }
+
+    [Fact]
+    public void A_server_without_an_agent_that_is_out_of_service_is_to_be_returned()
+    {
+        var service = Http with { RealServers = [Http.RealServers[0], new() { Name = "app5", Address = "192.0.2.55", Drain = true }] };
+
+        var problem = Assert.Single(ClusterView.Of(Status(service, owner: ["192.0.2.55:80"], standby: [])).Problems);
+
+        Assert.StartsWith("When the work on app5 is done, return it to service.", problem.Remedy.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -23,18 +23,27 @@ public static class CheckNow
         var servers = service.RealServers.Where(r => command.RealServer is null || command.RealServer == IpvsCompiler.ServerName(service, r) || command.RealServer == r.Name).ToList();
         if (servers.Count == 0)
             return CommandResult.Refused(command.RealServer is null ? (Sentence)$"{service.Name} has no real server." : $"{service.Name} has no real server {command.RealServer}.");
-        var findings = await Task.WhenAll(servers.Take(MostServers).Select(s => RunAsync(service, s, time, longestMs)));
-        return CommandResult.Found(ok: true, servers.Count > MostServers ? [.. findings, $"{servers.Count - MostServers} more were not checked. Name a real server to check it."] : findings);
+        var results = await Task.WhenAll(servers.Take(MostServers).Select(s => RunAsync(service, s, time, longestMs)));
+        var findings = results.Select(result => Finding(result.Server, result.Outcome)).ToList();
+        if (servers.Count > MostServers)
+            findings.Add($"{servers.Count - MostServers} more were not checked. Name a real server to check it.");
+        var failed = results.Where(result => !result.Outcome.Ok).Select(result => result.Server);
+        return CommandResult.Found(ok: true, findings) with { FailedServers = [.. failed] };
     }
 
-    private static async Task<Sentence> RunAsync(VirtualService service, RealServer server, TimeProvider time, int longestMs)
+    private static async Task<(string Server, CheckOutcome Outcome)> RunAsync(
+        VirtualService service, RealServer server, TimeProvider time, int longestMs)
     {
         var check = server.Check ?? service.Check;
         var target = new CheckTarget(service, server with { Check = check with { TimeoutMs = Math.Min(check.TimeoutMs, longestMs) } });
-        var outcome = await CheckRunner.RunAsync(target, negotiate: true, time, CancellationToken.None);
+        return (target.Name, await CheckRunner.RunAsync(target, negotiate: true, time, CancellationToken.None));
+    }
+
+    private static Sentence Finding(string server, CheckOutcome outcome)
+    {
         Sentence result = outcome.Ok
-            ? (Sentence)$"{target.Name} is up after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}"
-            : $"{target.Name} is down after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}";
+            ? (Sentence)$"{server} is up after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}"
+            : $"{server} is down after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}";
         if (outcome.CertificateEnds is { } ends)
             result = $"{result}; its certificate expires on {ends:yyyy-MM-dd}";
         return outcome.Said.Length > 0 ? (Sentence)$"{result}; response: {outcome.Said}" : result;
