@@ -19,7 +19,7 @@ public sealed partial class GroupRunner
             if (GroupServices.StoppingWith(run.Group, topology).Any())
                 ReportCarrier(run, resource, name);
             else
-                Failed(run, resource, AddressRunner.NoCarrier(name));
+                Failed(run, resource, FailureOf(run, resource, name) with { LacksCarrier = true });
         }
     }
 
@@ -39,6 +39,9 @@ public sealed partial class GroupRunner
     private void ReportCarrier(GroupRun run, Resource vip, string name)
     {
         _reportedCarriers.Add(name);
-        ports.Answer(new CarrierLost(name, new GroupFailure(run.Group, vip.Name, AddressRunner.NoCarrier(name))));
+        ports.Answer(new CarrierLost(name, FailureOf(run, vip, name)));
     }
+
+    private static GroupFailure FailureOf(GroupRun run, Resource vip, string name) =>
+        new(run.Group, vip.Name, AddressRunner.NoCarrier(name));
 }

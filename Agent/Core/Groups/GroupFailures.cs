@@ -43,7 +43,7 @@ internal sealed class GroupFailures(
         switch (action)
         {
             case FailureAction.Restart
-                when record.Count < declared.MigrationThreshold && group.Phase is GroupPhase.Running && restarts.CanRestartInPlace(group):
+                when record.Count < declared.MigrationThreshold && group.Phase is GroupPhase.Running && restarts.CanMend(group, failure):
                 step.Emit(EventKind.GroupRestarting, EventSeverity.Warning, ("group", group.Name), ("resource", failure.Resource),
                     ("failures", EventField.Number(record.Count)), ("threshold", EventField.Number(declared.MigrationThreshold)));
                 restarts.Restart(group, failure.Resource);

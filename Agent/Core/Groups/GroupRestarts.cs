@@ -36,6 +36,10 @@ internal sealed class GroupRestarts(
         !(group.Resources.Any(r => r is OcfResource { Promotable: true }) && groups.IsNeeded(group))
         && !(group.Declared is { OnEveryMember: true } && Dependents(group).Any(other => !groups.Get(other.Name).Idle));
 
+    /// <summary>A VIP without carrier cannot wait for dependents: this node may not hear of their stop, while a peer takes over.</summary>
+    public bool CanMend(LocalGroup group, GroupFailure failure) =>
+        CanRestartInPlace(group) && !(failure.LacksCarrier && Dependents(group).Any());
+
     public void Take(RestartRequested request)
     {
         if (groups.Find(request.Group) is not { State: GroupState.Started, Hold: null, Resources: [var first, ..] } group)

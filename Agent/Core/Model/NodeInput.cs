@@ -42,6 +42,9 @@ public sealed record GroupFailure(string Group, string Resource, Sentence Error)
 {
     /// <value>A restart on this node cannot help, so the failure counts as reaching the migration threshold.</value>
     public bool NeedsAnotherNode { get; init; }
+
+    /// <value>A VIP has lost its carrier. The other nodes may be out of reach too, and may soon take it over.</value>
+    public bool LacksCarrier { get; init; }
 }
 
 /// <summary>A VIP's interface has lost its carrier. Services would stop with that VIP, so the core decides whether it fails.</summary>
