@@ -22,4 +22,4 @@ groups:
     clientCheck: { type: negotiate, service: http, port: 80, request: /, statuses: 200-499, intervalMs: 5000 }
     moveWhenNotServed: true
     conditions:
-      - { kind: http, name: haproxy, request: /health, statuses: 200-499, fall: 2, nodes: [lb1, lb2] }
+      - { kind: http, name: haproxy, request: /health, statuses: 200-499, fall: 2 }

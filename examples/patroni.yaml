@@ -19,4 +19,4 @@ groups:
       - { kind: ip, name: vip, address: 192.0.2.100, prefixLength: 24 }
     clientCheck: { type: connect, port: 5432, intervalMs: 5000 }
     conditions:
-      - { kind: http, name: patroni, port: 8008, request: /primary, leader: true, fall: 2, nodes: [db1, db2] }
+      - { kind: http, name: patroni, port: 8008, request: /primary, leader: true, fall: 2 }

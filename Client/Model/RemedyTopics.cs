@@ -61,7 +61,6 @@ public static partial class RemedyTopics
         ProblemCode.TablesDiffer => ProblemCode.FewerDirectors,
         ProblemCode.AttachUnknown or ProblemCode.ProbePortClosed => ProblemCode.NotAttached,
         ProblemCode.ResourceImpaired => ProblemCode.GroupFailed,
-        ProblemCode.CertificateExpired => ProblemCode.ServerDown,
         _ => code,
     };
 

@@ -37,7 +37,7 @@ public sealed record ConditionReport
     public required string Name { get; init; }
 
     /// <value>
-    /// What is checked: script, process, systemd, interface, file, tcp, http, host, routing, served, real-servers or delivery.
+    /// What is checked: script, process, systemd, interface, file, tcp, http, check, host, routing, served, real-servers or delivery.
     /// </value>
     public required string Kind { get; init; }
 
@@ -57,6 +57,10 @@ public sealed record ConditionReport
     public string Detail { get; init; } = "";
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
+
+    /// <value>When the TLS certificate that the check was shown expires. Null: it saw none, or the agent is older than 0.7.0.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CertificateEnds { get; init; }
 
     /// <value>When it reached that state.</value>
     public DateTimeOffset Since { get; init; }

@@ -192,7 +192,8 @@ public static class ProblemCode
 
     /// <summary>
     /// It answers the observers in <c>nodes</c> only intermittently, or only others; a declared check gets an error; the owner rejects
-    /// its port; many connections stall, or those of one real server; or it answers ARP but no longer ping.
+    /// its port; a check passes on the owner but has never passed at the VIP; many connections stall, or those of one real server; or it
+    /// answers ARP but no longer ping.
     /// </summary>
     /// <manual severity="warning" subject="group, service" details="served.md#the-tests"/>
     public const string PartlyServed = "partly-served";
@@ -242,6 +243,10 @@ public static class ProblemCode
     /// <manual severity="warning" subject="group" details="placement.md#how-a-node-is-chosen"/>
     public const string NoStandby = "no-standby";
 
+    /// <summary>It may run on the <c>nodes</c>, but the conditions that check its service list only the other candidates.</summary>
+    /// <manual severity="warning" subject="group" details="placement.md#a-node-that-no-condition-checks"/>
+    public const string NodeUnchecked = "node-unchecked";
+
     /// <summary>A <c>move</c> has pinned it. It is a warning while its release would move the group.</summary>
     /// <manual severity="warning, info" subject="group" details="everyday.md#move-a-group-and-release-it"/>
     public const string GroupPinned = "group-pinned";
@@ -275,7 +280,10 @@ public static class ProblemCode
     /// <manual severity="warning" subject="real server" details="load-balancing.md#when-a-real-servers-node-is-lost"/>
     public const string ServerLost = "server-lost";
 
-    /// <summary>It passes its check, but shows a certificate that has expired.</summary>
-    /// <manual severity="warning" subject="real server" details="load-balancing.md#health-checks"/>
+    /// <summary>
+    /// A real server, a node or a VIP shows a check a certificate that has expired. With the <c>reason</c> <c>certificate-ending</c>, it
+    /// expires within two weeks.
+    /// </summary>
+    /// <manual severity="warning" subject="real server, group/condition, group, service" details="served.md#certificates"/>
     public const string CertificateExpired = "certificate-expired";
 }

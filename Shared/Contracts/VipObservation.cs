@@ -51,6 +51,10 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     /// <value>By the node's clock: each of these VIPs has answered a test that began then or later. Null: they do not answer.</value>
     public DateTimeOffset? AnsweredAt { get; init; }
 
+    /// <value>When the TLS certificate that the check was shown expires. Null: it saw none, or the agent is older than 0.7.0.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CertificateEnds { get; init; }
+
     /// <value>Why the test fails or cannot run, or how many requests a probe loses.</value>
     public string? Detail { get; init; }
 

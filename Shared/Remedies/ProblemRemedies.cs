@@ -59,6 +59,10 @@ internal static class ProblemRemedies
     public static Sentence CheckStalledServer(string servers) =>
         $"Drain {servers}, and run \"self-test\". Check its route to the clients, its gateway and its firewall.";
 
+    public static Sentence AnswerAtVip(string group) =>
+        $"Let the service listen on the VIP, reply from it and admit its clients, and open its port. If a firewall keeps out only the "
+        + $"nodes, run \"cleanup {group}\". If clients use another port, or the service refuses only the nodes, set \"clientCheck\".";
+
     public static Sentence OpenPort(string group) =>
         $"Open the port in the firewall of each node that may hold the VIP, and let the service listen on the VIP. If clients use another "
         + $"port, set \"clientCheck\". If only the nodes are rejected, run \"cleanup {group}\".";
@@ -202,6 +206,12 @@ internal static class ProblemRemedies
         $"Correct the service in the topology, or load the kernel module that it needs. The agent keeps trying.";
 
     public static Sentence RenewCertificate => $"Renew the certificate on the real server.";
+
+    public static Sentence RenewCertificateOn(string host) => $"Renew the certificate on {host}, and reload the service there.";
+
+    public static Sentence CheckEveryCandidate(string nodes) =>
+        $"Remove the condition's list \"nodes\", so that it applies to every candidate, or give {nodes} a condition too. "
+        + $"To keep the group off a node, give it a preference with the score -1.";
 
     public static Sentence TakeOver => $"Take over from the previous software.";
 

@@ -54,7 +54,10 @@ public static class RemedyGuide
         ProblemCode.AddressNowhere => [CheckInterface(Node)],
         ProblemCode.NotServed => [CheckOwner(Node), CheckForwarding(Node), CheckNat(Node)],
         ProblemCode.PartlyServed =>
-            [CheckObserver(Node), AdmitObservers(Node, Group), OpenPort(Group), CheckStalledServer("SERVER"), CheckReturnPath(Node)],
+        [
+            CheckObserver(Node), AdmitObservers(Node, Group), OpenPort(Group), AnswerAtVip(Group), CheckStalledServer("SERVER"),
+            CheckReturnPath(Node),
+        ],
         ProblemCode.LinkSilent => [CheckObserver(Node)],
         ProblemCode.RoutesDiffer => [EqualRoutes],
         ProblemCode.GroupFailed => [CleanUp(Group, Node)],
@@ -70,7 +73,8 @@ public static class RemedyGuide
         ProblemCode.PingGroupDown => [CheckPingGroup],
         ProblemCode.HostUnready => [PrepareHost],
         ProblemCode.TableRefused => [FixRefusal],
-        ProblemCode.CertificateExpired => [RenewCertificate],
+        ProblemCode.CertificateExpired => [RenewCertificate, RenewCertificateOn(Node)],
+        ProblemCode.NodeUnchecked => [CheckEveryCandidate(Node)],
         ProblemCode.ServerLost => [AwaitCheck],
         _ => [WarningDescriptors.Find(code)?.Remedy],
     };

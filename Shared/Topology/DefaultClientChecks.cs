@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Ipvs;
 
@@ -56,44 +55,45 @@ public static partial class DefaultClientChecks
     public static ClientCheck? HealthPathBeside(ClientCheck rare)
     {
         ArgumentNullException.ThrowIfNull(rare);
-        return Conditions(rare.Group).Where(condition => rare.Service is null && condition.Port == rare.Port)
+        return ConditionCheck.OfServers(rare.Group).Where(condition => rare.Service is null && condition.Port == rare.Port)
             .Select(condition => rare with { Check = CheckOf(condition) })
             .FirstOrDefault(one => ClientCheck.AsksHealthPath(one.Check) && one.Check.Request != rare.Check.Request
                 && one.Interval < rare.Interval);
     }
 
-    /// <summary>The group has an HTTP condition from which its VIP's default check is made.</summary>
+    /// <summary>The group has a condition with a request, from which its VIP's default check is made.</summary>
     internal static bool DeclaresHealthPath(Group group, ClusterTopology topology) =>
-        Conditions(group).FirstOrDefault(one => IsOwn(one.Address, topology))?.AsCheck().Type == CheckType.Negotiate;
+        ConditionCheck.OfOwnServers(group, topology).FirstOrDefault()?.Check.Type == CheckType.Negotiate;
 
     private static bool IsBalanced(Group group, ClusterTopology topology) =>
         ClientCheck.Of(topology, group).Any(check => check.Service is null && check.BalancedBy(topology).Count > 0);
 
-    private static IEnumerable<PortCondition> Conditions(Group group) =>
-        GroupConditions.Of(group).OfType<PortCondition>().Where(condition => !condition.Reverse);
-
     private static HealthCheck? CheckOf(Group group, ClusterTopology topology) =>
-        Conditions(group).FirstOrDefault(one => IsOwn(one.Address, topology)) is { } condition
+        ConditionCheck.OfOwnServers(group, topology).FirstOrDefault(CanAskVip) is { } condition
             && ClientCheck.VipOf(group, address: null) is { }
             ? CheckOf(condition)
             : PortOf(group, topology) is { } port ? Connect with { Port = port } : null;
 
-    private static HealthCheck CheckOf(PortCondition condition)
+    private static HealthCheck CheckOf(ConditionCheck condition)
     {
-        var check = condition.AsCheck() with { Port = condition.Port };
+        var check = SignsIn(condition.Check) ? Connect : condition.Check;
         return check with
         {
+            Port = condition.Port,
             TimeoutMs = Math.Max(check.TimeoutMs, Connect.TimeoutMs),
 
             // One more, because a check's default interval stands for one that is not set.
-            IntervalMs = Math.Max(condition.IntervalMs + 1, ClientCheck.AsksHealthPath(check) ? 0 : IntervalMs),
+            IntervalMs = Math.Max(condition.Condition.IntervalMs + 1, ClientCheck.AsksHealthPath(check) ? 0 : IntervalMs),
         };
     }
 
-    /// <summary>A condition may also ask a database or a gateway, whose port the VIP does not have.</summary>
-    private static bool IsOwn(string address, ClusterTopology topology) =>
-        (IPAddress.TryParse(address, out var parsed) && IPAddress.IsLoopback(parsed))
-        || topology.Nodes.Any(node => node.Addresses.Any(own => own.Address == address));
+    /// <summary>
+    /// An account may be valid only on the node itself, and failed sign-ins get a node banned, with its heartbeats. So the VIP gets
+    /// only a connection.
+    /// </summary>
+    private static bool SignsIn(HealthCheck check) => check is not { Login: null, Password: null, Secret: null };
+
+    private static bool CanAskVip(ConditionCheck condition) => !SignsIn(condition.Check) || !CheckServices.UsesUdp(condition.Check);
 
     /// <summary>With persistence, an observer would stay on one real server for ever, also while that server is drained.</summary>
     private static bool IsTestable(VirtualService service) =>

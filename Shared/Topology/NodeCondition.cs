@@ -14,6 +14,7 @@ namespace ClusterPortal.Shared.Topology;
 [JsonDerivedType(typeof(FileCondition), "file")]
 [JsonDerivedType(typeof(TcpCondition), "tcp")]
 [JsonDerivedType(typeof(HttpCondition), "http")]
+[JsonDerivedType(typeof(CheckCondition), "check")]
 public abstract record NodeCondition
 {
     public required string Name { get; init; }
@@ -60,6 +61,13 @@ public sealed record ScriptCondition : NodeCondition
 
     /// <value><c>user</c> or <c>user:group</c>; the agent's own unless set.</value>
     public string? User { get; init; }
+}
+
+/// <summary>Passes while a health check does. The kinds tcp and http are its short forms.</summary>
+public sealed record CheckCondition : NodeCondition
+{
+    /// <value>It goes to 127.0.0.1 and its protocol's port, unless it names others. The condition's times and counts apply.</value>
+    public required HealthCheck Check { get; init; }
 }
 
 /// <summary>Passes while the number of matching processes is within bounds.</summary>

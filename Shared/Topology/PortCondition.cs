@@ -1,6 +1,6 @@
 namespace ClusterPortal.Shared.Topology;
 
-/// <summary>A condition that connects to a server, with the code of the health checks.</summary>
+/// <summary>A short form of a <see cref="CheckCondition"/>.</summary>
 public abstract record PortCondition : NodeCondition
 {
     /// <value>127.0.0.1 by default.</value>

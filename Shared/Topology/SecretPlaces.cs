@@ -94,6 +94,7 @@ public sealed class SecretPlaces
         ScriptCondition script => script with { Command = Arguments(script.Command, at, "command") },
         ProcessCondition process => process with { Arguments = Arguments(process.Arguments, at, "arguments") },
         HttpCondition page => page with { Request = Text(page.Request, at, "request")! },
+        CheckCondition full when MayHold(full.Check) => full with { Check = In(full.Check, at.Entry("check", "check")) },
         _ => condition,
     };
 

@@ -59,6 +59,28 @@ public sealed class RecipeTests : Circuit
     }
 
     [Fact]
+    public void No_recipe_lists_the_nodes_of_a_condition() => Assert.All(
+        Recipe.All.SelectMany(recipe => recipe.Build(Answered(recipe)).Groups).SelectMany(group => group.Conditions ?? []),
+        condition => Assert.Empty(condition.Nodes));
+
+    [Fact]
+    public void A_floating_IP_takes_a_DNS_check_that_also_asks_the_VIP()
+    {
+        var recipe = new FloatingIpRecipe();
+        var answers = Answered(recipe);
+        var fields = recipe.Fields(answers).ToDictionary(field => field.Key, StringComparer.Ordinal);
+        answers.Set(fields["TestedPort"], "53");
+        answers.Set(fields["CheckUrl"], "dns://127.0.0.1/router.lan");
+
+        var topology = recipe.Build(answers);
+
+        Assert.Equal("router.lan", Assert.IsType<CheckCondition>(Assert.Single(topology.Groups[0].Conditions!)).Check.Request);
+        Assert.Equal("dns", DefaultClientChecks.Add(topology).Groups[0].ClientCheck!.Service);
+        answers.Set(fields["CheckUrl"], "dns://router.lan");
+        Assert.Equal("New_MissingCheckUrl", recipe.Missing(answers));
+    }
+
+    [Fact]
     public void Shared_data_needs_three_voters_and_a_fence_device_for_all_nodes_or_none()
     {
         var recipe = new DatabaseRecipe();

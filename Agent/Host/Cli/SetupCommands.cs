@@ -30,7 +30,7 @@ internal sealed class SetupCommands
         };
         var check = new Option<string?>("--check")
         {
-            Description = "An http, https or tcp URL that must answer on the VIP's node.",
+            Description = "A URL that must answer on the VIP's node, such as http://127.0.0.1/health or dns://127.0.0.1/example.net.",
             HelpName = "url",
         };
         var name = new Option<string?>("--name") { Description = "The cluster's name. Default: this node's." };

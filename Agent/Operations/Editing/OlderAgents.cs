@@ -35,6 +35,8 @@ public static class OlderAgents
             yield return "holdMs";
         if (topology.VirtualServices.SelectMany(service => service.RealServers).Any(server => server.SelfTest is not null))
             yield return "selfTest";
+        if (topology.Groups.SelectMany(group => group.Conditions ?? []).Any(condition => condition is CheckCondition))
+            yield return "kind: check";
     }
 
     private static IEnumerable<string> NewInSixth(ClusterTopology topology)

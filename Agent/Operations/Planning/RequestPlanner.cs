@@ -95,7 +95,7 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
             [
                 .. Standing.Mark(problems, situation.Newest), .. removal.Warnings, .. timing is null ? [] : TimingNotes.TooTight(timing),
                 .. TargetReview.Warnings(view, outlook), .. SchedulerChanges.Warnings(before, after),
-                .. OverruledSelfTests.Warnings(view, after),
+                .. OverruledSelfTests.Warnings(view, after), .. UncheckedNodes.Warnings(before, after),
             ],
             Impacts = outlook.Impacts,
             LatentImpacts = outlook.Latent,

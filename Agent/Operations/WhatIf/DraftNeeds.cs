@@ -141,6 +141,8 @@ internal sealed class DraftNeeds
         {
             if (condition is ScriptCondition { Command: [var program, ..] })
                 yield return new($"{at}/conditions/{i}/command", DraftNeedKind.Program, program);
+            else if (condition is CheckCondition { Check: { Type: CheckType.Command, Command: [var checker, ..] } })
+                yield return new($"{at}/conditions/{i}/check/command", DraftNeedKind.Program, checker);
             else if (condition is SystemdCondition service)
                 yield return new($"{at}/conditions/{i}/unit", DraftNeedKind.Unit, service.Unit);
             else if (condition is InterfaceCondition link)

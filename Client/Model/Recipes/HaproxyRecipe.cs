@@ -22,12 +22,7 @@ public sealed class HaproxyRecipe : Recipe
         PortCondition kind = answers.Get(Check).Length > 0
             ? new HttpCondition { Name = "proxy-answers", Request = answers.Get(Health), Statuses = "200-499" }
             : new TcpCondition { Name = "proxy-listens" };
-        var running = kind with
-        {
-            Port = Number(answers.Get(Port)),
-            Fall = 2,
-            Nodes = [.. cluster.Nodes.Where(n => n.Roles.Contains(NodeRole.Director)).Select(n => n.Name)],
-        };
+        var running = kind with { Port = Number(answers.Get(Port)), Fall = 2 };
         var check = answers.Get(Check) is { Length: > 0 } path ? PageCheck(path) : DefaultClientChecks.Connect;
         var proxy = new Group { Name = "proxy", Resources = [Vip(answers)], Conditions = [running], MoveWhenNotServed = true };
         return cluster with { Groups = [proxy with { ClientCheck = check with { Port = running.Port } }] };

@@ -8,7 +8,7 @@ namespace ClusterPortal.Shared.Formats.Keepalived;
 internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Node node, string device)
 {
     private readonly List<NodeCondition> _conditions =
-        [.. GroupConditions.Of(group).Where(condition => condition is not PortCondition && Holds(condition.Nodes, node))];
+        [.. GroupConditions.Of(group).Where(condition => ConditionCheck.Of(condition) is null && Holds(condition.Nodes, node))];
 
     /// <summary>The top-level blocks, which keepalived wants before the instance.</summary>
     public void Definitions()
@@ -30,8 +30,8 @@ internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Nod
 
         file.UnsaidWhen(_conditions.Exists(c => c is InterfaceCondition or FileCondition && (c.Rise > 1 || c.Fall > 1)),
             $"Rise and fall of the interfaces and files that {group.Name} tracks: keepalived follows them at once.");
-        file.UnsaidWhen(GroupConditions.Of(group).Any(condition => condition is PortCondition),
-            $"The tcp and http conditions of {group.Name} are left out. Write a vrrp_script for each.");
+        file.UnsaidWhen(GroupConditions.Of(group).Any(condition => ConditionCheck.Of(condition) is not null),
+            $"The tcp, http and check conditions of {group.Name} are left out. Write a vrrp_script for each.");
         file.UnsaidWhen(_conditions.Exists(c => Math.Abs(c.Weight) > 253), $"Weights beyond 253 in {group.Name} are cut to 253.");
     }
 

@@ -31,7 +31,7 @@ internal static class GroupRules
             var outage = OutageRules.Of(view, group, faults);
             Finding?[] others = group.IsWanted && !group.Enabled.IsActiveActive()
                 && outage is null or { Code: ProblemCode.AddressNowhere }
-                ? [Incomplete(group, faults), NoStandby(view, group, faults), Pinned(view, group)] : [];
+                ? [Incomplete(group, faults), NoStandby(view, group, faults), Pinned(view, group), Unchecked(view, group)] : [];
             var twice = Handovers.OfOverlap(view, group, Twice(view, group));
             foreach (var finding in faults.Append(twice).Append(outage).Concat(others).OfType<Finding>())
                 yield return finding;
@@ -223,6 +223,15 @@ internal static class GroupRules
         return new(ProblemCode.NoStandby, Warning, SubjectKind.Group, group.Name,
             $"No other node can take over {group.Name}. Unavailable: {Names(nodes)}.", ProblemRemedies.MakeAvailable(Names(nodes)))
         { Nodes = nodes, Suspects = [.. Exclusions(group), .. CopyRules.StoppedCopies(view, group), .. faults.Select(fault => fault.Key)] };
+    }
+
+    private static Finding? Unchecked(ClusterView view, GroupView group)
+    {
+        if (CheckCoverage.Of(view.Status.Topology, group.Declared) is not { LooksForgotten: true } coverage)
+            return null;
+        return new(ProblemCode.NodeUnchecked, Warning, SubjectKind.Group, group.Name, coverage.Message,
+            ProblemRemedies.CheckEveryCandidate(Some(coverage.Omitted)))
+        { Nodes = coverage.Omitted };
     }
 
     /// <summary>A pin overrides scores and weights, so it is a warning only while its release would move the group.</summary>

@@ -59,7 +59,7 @@ internal sealed class ProblemList
         [
             .. revisions, .. NodeRules.Of(view), .. WarningRules.Of(view), .. QuorumRules.Of(view), .. GroupRules.Of(view),
             .. RouteRules.Of(view), .. DirectorRules.Of(view), .. CloudRules.Of(view),
-            .. ServiceRules.Of(view), .. PortalRules.Agents(view),
+            .. ServiceRules.Of(view), .. CertificateRules.Of(view), .. PortalRules.Agents(view),
         ];
         return Installation.IsUnderWay(view) ? Installation.Explain(view, findings) : findings;
     }

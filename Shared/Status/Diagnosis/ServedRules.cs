@@ -19,7 +19,8 @@ internal static class ServedRules
         // A service whose VIP is down is no second problem.
         var own = failing.Where(one => one.Service is null || !vips.Contains((one.Address, one.State)));
         List<Finding> causes = [.. known, .. SilentLinks(view), .. UnequalRoutes(view)];
-        return [.. causes, .. own.GroupBy(one => (one.Group, one.Service, one.State)).Select(alike => Of(view, [.. alike], causes))];
+        var unserved = own.GroupBy(one => (one.Group, one.Service, one.State)).Select(alike => Of(view, [.. alike], causes));
+        return [.. causes, .. unserved, .. LocalOnlyRules.Of(view)];
     }
 
     /// <summary>
@@ -111,7 +112,7 @@ internal static class ServedRules
     /// <summary>Whatever is wrong with the group, the service or the owner, so that a new rule needs no entry here.</summary>
     private static bool Explains(Finding cause, ServedStatus outage, List<string> owners, ClusterView view) => cause.Kind switch
     {
-        _ when cause.Severity == Info => false,
+        _ when cause.Severity == Info || cause.Code == ProblemCode.CertificateExpired => false,
         SubjectKind.Cluster => cause.Severity == Critical,
         SubjectKind.Group => cause.Subject == outage.Group && (cause.Severity == Critical || cause.Nodes.Any(owners.Contains))
             && cause.Code != ProblemCode.GroupPinned,

@@ -19,7 +19,6 @@ internal static class ServiceRules
         .. view.Reports.SelectMany(Table),
         .. SyncRules.Of(view),
         .. Refusals(view),
-        .. Certificates(view),
     ];
 
     /// <summary>
@@ -140,14 +139,6 @@ internal static class ServiceRules
             $"The kernel of {Names(nodes)} refuses a part of {alike.Key}: {KeyedText.OrLegacy(alike.First().Row.Refused[0])}",
             ProblemRemedies.FixRefusal)
         { Nodes = nodes };
-
-    private static IEnumerable<Finding> Certificates(ClusterView view) =>
-        from report in view.Deciding
-        from check in report.Checks
-        where check.CertificateEnds < view.Status.At && check.State == CheckState.Up
-        select new Finding(ProblemCode.CertificateExpired, Warning, SubjectKind.RealServer, check.RealServer,
-            $"The certificate of real server {check.RealServer} has expired, so clients may refuse it.", ProblemRemedies.RenewCertificate)
-        { Nodes = [report.Node], Since = check.CertificateEnds, Data = [("service", check.Service)] };
 
     private static IEnumerable<Finding> Table(NodeReport report)
     {

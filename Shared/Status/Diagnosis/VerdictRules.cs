@@ -33,7 +33,7 @@ internal static class VerdictRules
         ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
         ProblemCode.FewerDirectors,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
-        ProblemCode.NotBalanced, StatusCheck.NoPing,
+        ProblemCode.NodeUnchecked, CertificateRules.Ending, ProblemCode.NotBalanced, StatusCheck.NoPing,
     ];
 
     public static Verdict Of(ClusterView view)
@@ -117,6 +117,7 @@ internal static class VerdictRules
     {
         _ when problem.Data.ContainsKey("warning") => NodeFault,
         { Code: ProblemCode.PartlyServed } when problem.Data.GetValueOrDefault("reason") == StatusCheck.NoPing => StatusCheck.NoPing,
+        { Code: ProblemCode.CertificateExpired } when problem.Data.ContainsKey("reason") => CertificateRules.Ending,
         { Code: ProblemCode.PartlyServed } when problem.Data.ContainsKey("servers") => StalledServer,
         { Code: ProblemCode.GroupDown } when IsServedByUnheardPeer(view, problem) => ProblemCode.NotBalanced,
         { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked } when Unanswered(view, problem) is not null =>
@@ -178,6 +179,9 @@ internal static class VerdictRules
                 (one.Group, one.Name, one.Kind) == (data["group"], data["condition"], ConditionReport.ServedKind))) =>
                 Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes, ("variant", "yielded")),
             ProblemCode.ConditionFailed => Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes),
+            ProblemCode.CertificateExpired when data.TryGetValue("reason", out var ending) =>
+                Degraded(problem.Code, ("what", data["host"]), nodes, ("date", data["ends"]), ("variant", ending)),
+            ProblemCode.CertificateExpired => Degraded(problem.Code, ("what", data["host"]), nodes),
             ProblemCode.RevisionBehind => Degraded("behind", nodes, ("what", Number(status.Cluster.Revision))),
             ProblemCode.NodeStandby or ProblemCode.GroupPinned when Displaced(view, problem) is { } displaced =>
                 (VerdictWord.OnStandby, [.. displaced, .. SeveralPins(view, problem)]),

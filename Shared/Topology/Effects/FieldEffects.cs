@@ -97,6 +97,15 @@ internal static class FieldEffects
             NotForClients("maintenanceFolder", check => check.MaintenanceFolder is not null),
             NotForClients("dynamicWeight", check => check.DynamicWeight is true),
 
+            NotForConditions("intervalMs", check => check.IntervalMs != Usual.IntervalMs),
+            NotForConditions("timeoutMs", check => check.TimeoutMs != Usual.TimeoutMs),
+            NotForConditions("failureCount", check => check.FailureCount != Usual.FailureCount),
+            NotForConditions("recoveryCount", check => check.RecoveryCount != Usual.RecoveryCount),
+            NotForConditions("retryIntervalMs", check => check.RetryIntervalMs is not null),
+            NotForConditions("connectsPerNegotiate", check => check.ConnectsPerNegotiate > 0),
+            NotForConditions("maintenanceFolder", check => check.MaintenanceFolder is not null),
+            NotForConditions("dynamicWeight", check => check.DynamicWeight is true),
+
             WhenRun("intervalMs", check => check.IntervalMs != Usual.IntervalMs),
             WhenRun("timeoutMs", check => check.TimeoutMs != Usual.TimeoutMs),
             WhenRun("failureCount", check => check.FailureCount != Usual.FailureCount),
@@ -162,6 +171,10 @@ internal static class FieldEffects
     private static FieldEffect<CheckUse> NotForClients(string field, Func<HealthCheck, bool> isSet) => new(field,
         use => use.IsClientCheck && isSet(use.Check),
         _ => $"{field} has no effect on a client check, which runs at most once a second and takes no server out. Remove it.");
+
+    private static FieldEffect<CheckUse> NotForConditions(string field, Func<HealthCheck, bool> isSet) => new(field,
+        use => use.IsCondition && isSet(use.Check),
+        _ => $"{field} has no effect inside a condition's check. Remove it. The condition has intervalMs, timeoutMs, fall and rise.");
 
     private static FieldEffect<CheckUse> WhenRun(string field, Func<HealthCheck, bool> isSet) =>
         Only(field, isSet, use => use.Runs, "type: negotiate, connect, ping, command");

@@ -2,9 +2,11 @@ using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Shared.Topology.Effects;
 
-/// <param name="Service">Null for a group's client check.</param>
+/// <param name="Service">Null for a group's client check, and for a condition.</param>
 internal sealed record CheckUse(HealthCheck Check, VirtualService? Service, bool IsClientCheck)
 {
+    public bool IsCondition { get; private init; }
+
     /// <value>The check sends or runs something, unlike <c>on</c> and <c>off</c>.</value>
     public bool Runs => Check.Type is not (CheckType.On or CheckType.Off);
 
@@ -17,6 +19,8 @@ internal sealed record CheckUse(HealthCheck Check, VirtualService? Service, bool
     private bool IsUdp => Check.Transport is { } transport
         ? transport is CheckTransport.Udp
         : Service is { Fwmark: null, Protocol: IpvsProtocol.Udp };
+
+    public static CheckUse OfCondition(HealthCheck check) => new(check, Service: null, IsClientCheck: false) { IsCondition = true };
 
     public bool Speaks(IReadOnlyList<string> protocols) =>
         Check.Type is CheckType.Negotiate && protocols.Contains(Check.Service, StringComparer.Ordinal);

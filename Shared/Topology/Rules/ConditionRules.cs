@@ -65,6 +65,9 @@ internal static class ConditionRules
             case PortCondition server:
                 Server(server, at, findings);
                 break;
+            case CheckCondition full:
+                HealthCheck(full, at + "/check", findings);
+                break;
             case InterfaceCondition link:
                 Names.Interface(link.Interface, at + "/interface", findings);
                 break;
@@ -98,6 +101,17 @@ internal static class ConditionRules
     {
         foreach (var (i, node) in nodes.Index())
             findings.Known($"{at}/nodes/{i}", node, topology.Nodes.Select(known => known.Name), $"node");
+    }
+
+    private static void HealthCheck(CheckCondition condition, string at, Findings findings)
+    {
+        CheckRules.Check(condition.Check with { IntervalMs = Day }, at, findings);
+        if (condition.Check.Type is CheckType.On or CheckType.Off)
+            findings.Error(at + "/type", "unknown-word", $"A condition has to check something: use connect, negotiate, ping or command.");
+        var needsPort = condition.Check is { Type: CheckType.Connect, Transport: not CheckTransport.Udp }
+            or { Type: CheckType.Negotiate, Service: "simpletcp" };
+        if (needsPort && condition.Check.Port is null && CheckServices.Port(condition.Check.Service) == 0)
+            findings.Error(at + "/port", "required", $"This condition's check needs a port.");
     }
 
     private static void Server(PortCondition server, string at, Findings findings)

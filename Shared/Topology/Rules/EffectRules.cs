@@ -15,6 +15,12 @@ internal static class EffectRules
         {
             if (group.ClientCheck is { Type: not CheckType.Off } check)
                 Warn(FieldEffects.Check, new(check, Service: null, IsClientCheck: true), $"/groups/{i}/clientCheck", findings);
+            foreach (var (j, condition) in (group.Conditions ?? []).Index())
+            {
+                if (condition is CheckCondition { Check: var asked })
+                    Warn(FieldEffects.Check, CheckUse.OfCondition(asked), $"/groups/{i}/conditions/{j}/check", findings);
+            }
+
             var holdsService = directing.Contains(group.Name);
             foreach (var (j, resource) in group.Resources.Index())
             {

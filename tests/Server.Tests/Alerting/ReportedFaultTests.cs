@@ -96,6 +96,12 @@ public sealed class ReportedFaultTests
         ["CheckReport.State CheckState.Down"] = ("server-down", r => r.Directing(Http, "192.0.2.21:80")),
         ["CheckReport.CertificateEnds"] =
             ("certificate-expired", r => r with { Checks = [r.Checks[0] with { CertificateEnds = r.At.AddSeconds(-1) }] }),
+        ["ConditionReport.CertificateEnds"] =
+            ("certificate-expired", r => r with { Conditions = [Failing with { State = ConditionState.Passing, CertificateEnds = r.At }] }),
+        ["VipObservation.CertificateEnds"] = ("certificate-expired", r => r with
+        {
+            Observations = [new("vip", ClientTest.Check, ObservationState.Answered) { Addresses = [Vip], CertificateEnds = r.At }],
+        }),
         ["PeeringReport.CarriesIpv4 PeeringReport.CarriesIpv6"] =
             ("peering-down", r => r with { Routing = Daemon with { Peerings = [Session with { CarriesIpv4 = false }] } }),
         ["RoutingReport.UnknownPeerings"] = ("peering-unknown", r => r with { Routing = Daemon with { UnknownPeerings = ["tor"] } }),

@@ -116,6 +116,7 @@ internal sealed partial class Edits
         new InterfaceCondition { Name = "link", Interface = "eth2" },
         new TcpCondition { Name = "port" },
         new HttpCondition { Name = "page" },
+        new CheckCondition { Name = "name", Check = new() { Type = CheckType.Negotiate, Service = "dns" } },
         new FileCondition { Name = "file", Path = "/run/track" },
     ]) with
     { Weight = random.Pick([0, 0, -150, 150]) };

@@ -174,6 +174,7 @@ internal static class RemedyCases
         ("client tests", [NotServed, PartlyServed, LinkSilent, RoutesDiffer]),
         ("the monitors' details and history", [ResourceImpaired, NodeWarning.Flapping]),
         ("health checks with times and certificates", [ServerLost, TablesDiffer, CertificateExpired]),
+        ("conditions that are health checks", [NodeUnchecked]),
         ("the kernel's IPVS",
             [TableDrift, TableRefused, NotBalanced, SyncUnheard, NodeWarning.NoIpvs, NodeWarning.Forwarding, NodeWarning.Sync]),
         ("a routing daemon", [RoutingDown, PeeringDown, PeeringUnknown, NotAnnounced, StrayRoute, NodeWarning.GracefulRestart]),

@@ -40,7 +40,7 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             {
                 Name = "vip",
                 Resources = [.. vips.Select(Vip)],
-                Conditions = check is null ? null : OnEachNode(Condition(check)),
+                Conditions = check is null ? null : Conditions(check),
                 MoveWhenNotServed = true,
             },
         ],
@@ -139,36 +139,24 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
         : ThisHost.Has(address) ? throw Usage($"--peer {text} is this host's own address. Give that of the other node.")
         : (peer, address);
 
-    private static PortCondition Condition(string check)
+    private List<NodeCondition> Conditions(string url)
     {
-        if (!Uri.TryCreate(check, UriKind.Absolute, out var url)
-            || url is not { Scheme: "http" or "https" or "tcp", Port: > 0, UserInfo: "" }
-            || Parse(url.Host == "localhost" ? "127.0.0.1" : url.DnsSafeHost) is not { } address)
-            throw Usage("--check takes a URL with an IP address, such as http://127.0.0.1/health or tcp://127.0.0.1:3306.");
-        // A redirect passes, as it does for "curl -f" in a keepalived script.
-        PortCondition condition = url.Scheme == "tcp" ? new TcpCondition { Name = "check" }
-            : new HttpCondition { Name = "check", Request = url.PathAndQuery, Tls = url.Scheme == "https", Statuses = "200-399" };
-        return condition with { Address = address.ToString(), Port = url.Port, Fall = 2 };
-    }
-
-    /// <summary>If all nodes checked one node's address, its failure would take the VIP from all.</summary>
-    private List<NodeCondition> OnEachNode(PortCondition check)
-    {
-        var address = IPAddress.Parse(check.Address);
-        if (!IPAddress.IsLoopback(address) && Hosts.Exists(host => host.Address.Equals(address)))
+        var condition = CheckUrl.Parse(url) ?? throw Usage(
+            "--check takes a URL with an IP address, such as http://127.0.0.1/health, dns://127.0.0.1/example.net or "
+            + $"tcp://127.0.0.1:3306, without a login. Its protocol is one of: {CheckUrl.Schemes}.");
+        var conditions = CheckUrl.OnEachNode(condition, Hosts.ConvertAll(host => (host.Name, host.Address.ToString())));
+        var check = ConditionCheck.Of(condition)!;
+        if (conditions.Count > 1)
         {
             output.WriteLine($"Each node checks its own address: {string.Join(", ", Hosts.Select(h => $"{h.Name} {h.Address}"))}.");
-            return [.. Hosts.Select((host, i) =>
-                check with { Name = i == 0 ? check.Name : $"{check.Name}-{i + 1}", Address = $"{host.Address}", Nodes = [host.Name] })];
         }
-
-        if (!IPAddress.IsLoopback(address) && ThisHost.Has(address))
+        else if (!check.IsLoopback && ThisHost.Has(IPAddress.Parse(check.Address)))
         {
-            output.WriteLine($"warning: Every node checks {address}, which is this host's. Unless each has that address, the VIP "
+            output.WriteLine($"warning: Every node checks {check.Address}, which is this host's. Unless each has that address, the VIP "
                 + "cannot fail over. Check 127.0.0.1, or apply a condition for each node.");
         }
 
-        return [check];
+        return conditions;
     }
 
     /// <summary>It names no interface, because the other nodes may call theirs differently. Each agent finds it by the network.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Checks;
@@ -12,7 +13,7 @@ namespace ClusterPortal.Agent.Host.Health.Checks;
 internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around) : IAsyncDisposable
 {
     /// <summary>From so many days on the end of a certificate is announced, once a day.</summary>
-    private const int CertificateDays = 14;
+    private const int CertificateDays = CertificateRules.WarningDays;
 
     private readonly Lock _lock = new();
     private CheckCounter _counter;

@@ -30,6 +30,7 @@ public static class ConditionEffect
             RulesOut = rulesOut,
             Weight = (int)Math.Clamp(weight, -Eligibility.MostWeight, Eligibility.MostWeight),
             Detail = Sentence.TextOrNull(verdict?.Detail) ?? "",
+            CertificateEnds = verdict?.CertificateEnds,
         };
     }
 
@@ -45,6 +46,7 @@ public static class ConditionEffect
         InterfaceCondition => "interface",
         TcpCondition => "tcp",
         HttpCondition => "http",
+        CheckCondition => "check",
         _ => "file",
     };
 }

@@ -15,6 +15,9 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
 {
     private const int LongestNumber = 128;
 
+    /// <summary>Null: the condition is no health check.</summary>
+    private readonly CheckTarget? _target = ConditionCheck.Of(condition) is { } check ? TargetOf(check) : null;
+
     private Task<Reading>? _stuck;
 
     public Reading Read(CancellationToken cancellation) => condition switch
@@ -24,18 +27,20 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
         InterfaceCondition link => InTime(() => Interface(link.Interface)),
         ProcessCondition process => InTime(() => Processes(process)),
         FileCondition file => InTime(() => Number(file.Path)),
-        PortCondition server => Connect(server, cancellation),
+        _ when _target is not null => Ask(_target, cancellation),
         _ => throw new NotSupportedException(condition.GetType().Name),
     };
 
-    private static Reading Connect(PortCondition server, CancellationToken cancellation)
+    private static CheckTarget TargetOf(ConditionCheck asked) => new(
+        new VirtualService { Name = asked.Condition.Name, Address = asked.Address, Port = asked.Port, Check = asked.Check },
+        new RealServer { Address = asked.Address, Port = asked.Port });
+
+    private static Reading Ask(CheckTarget target, CancellationToken cancellation)
     {
-        var service = new VirtualService { Name = server.Name, Address = server.Address, Port = server.Port, Check = server.AsCheck() };
-        var target = new CheckTarget(service, new RealServer { Address = server.Address, Port = server.Port });
         try
         {
             var outcome = CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, cancellation).GetAwaiter().GetResult();
-            return new Reading(outcome.Ok, outcome.Detail);
+            return new Reading(outcome.Ok, outcome.Detail) { CertificateEnds = outcome.CertificateEnds };
         }
         catch (OperationCanceledException)
         {

@@ -4,4 +4,8 @@ namespace ClusterPortal.Agent.Host.Health.Conditions;
 
 /// <summary>One result of checking a condition.</summary>
 /// <param name="Value">The number in a tracked file; null for other kinds, and for a file that could not be read.</param>
-public sealed record Reading(bool Passes, Sentence Detail, long? Value = null);
+public sealed record Reading(bool Passes, Sentence Detail, long? Value = null)
+{
+    /// <value>Null: no server has shown a certificate.</value>
+    public DateTimeOffset? CertificateEnds { get; init; }
+}

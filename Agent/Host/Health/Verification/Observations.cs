@@ -68,6 +68,7 @@ internal sealed class Observations(TimeProvider time)
             Owner = state == ObservationState.Failed ? vip.Owner : null,
             Worked = record.Worked && !(record == vip.Echo && vip.IsPingUnproven),
             LinkSilent = isSilent,
+            CertificateEnds = record.Last?.CertificateEnds,
 
             // Many firewalls limit the rate of ping. A bad cable loses ARP too.
             Lossy = record == vip.Echo && vip.Neighbour.State is not null

@@ -112,7 +112,8 @@ internal sealed class RunningCheck
             return;
         }
 
-        Record.Note(began, now, outcome.Ok ? new(null, Shows: Shown(outcome)) : Miss(outcome), grace);
+        var result = outcome.Ok ? new TestResult(null, Shows: Shown(outcome)) : Miss(outcome);
+        Record.Note(began, now, result with { CertificateEnds = outcome.CertificateEnds }, grace);
         if (outcome.Ok && _hasWarned && Wakes is { Record.IsMissing: true })
             Wakes.Record.Wake(now);
         if (outcome.Ok)
@@ -148,6 +149,6 @@ internal sealed class RunningCheck
     {
         { Check.Type: CheckType.Ping } or { Check.Type: CheckType.Connect, Protocol: IpvsProtocol.Udp } => ServedEvidence.Ping,
         _ when Target.Check.Type == CheckType.Connect || outcome.HttpStatus >= 400 => ServedEvidence.Port,
-        _ => _isDeclared ? ServedEvidence.Check : ServedEvidence.HealthPath,
+        _ => _isDeclared || CheckServices.SpeaksOtherThanHttp(Target.Check) ? ServedEvidence.Check : ServedEvidence.HealthPath,
     };
 }

@@ -153,4 +153,7 @@ internal readonly record struct TestResult(TestFailure? Failure, Sentence? Detai
 {
     /// <value>A firewall has answered with an ICMP error.</value>
     public bool IsRejected { get; init; }
+
+    /// <value>Null: no server has shown a certificate.</value>
+    public DateTimeOffset? CertificateEnds { get; init; }
 }

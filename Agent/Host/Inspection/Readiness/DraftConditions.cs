@@ -17,7 +17,7 @@ internal static class DraftConditions
     public static async Task<List<(DraftCondition Asked, ConditionReport Result)>> TryAsync(DraftCheck draft, IKernel kernel)
     {
         var asked = (draft.Conditions ?? []).Take(DraftCondition.Most)
-            .Where(one => (draft.RunsPrograms == true || one.Condition is not ScriptCondition) && !IsMasked(one.Condition)).ToList();
+            .Where(one => (draft.RunsPrograms == true || !RunsProgram(one.Condition)) && !IsMasked(one.Condition)).ToList();
         var readings = await Task.WhenAll(asked.Select(one => Task.Factory.StartNew(
             () => Read(one.Condition, kernel), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
         return [.. asked.Zip(readings).Where(one => one.Second is not null)
@@ -34,6 +34,9 @@ internal static class DraftConditions
            select new DraftFinding(one.Asked.Pointer, DraftFinding.CheckFails,
                Sentence.Text($"the condition {one.Result.Name} fails ({Sentence.Reported(one.Result.Detail)})"), DraftEffect.None),
     ];
+
+    private static bool RunsProgram(NodeCondition condition) =>
+        condition is ScriptCondition or CheckCondition { Check.Type: CheckType.Command };
 
     private static bool IsMasked(NodeCondition condition) =>
         JsonSerializer.Serialize(condition, ContractJson.Default.NodeCondition).Contains(TopologyDiff.Blot, StringComparison.Ordinal);

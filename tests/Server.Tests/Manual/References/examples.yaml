@@ -30,6 +30,7 @@ groups:
       - { kind: file, name: blocked, file: /run/web-blocked }
       - { kind: tcp, name: listens, port: 443 }
       - { kind: http, name: health, request: /health, fall: 2 }
+      - { kind: check, name: resolves, check: { type: negotiate, service: dns, request: example.net } }
     notify: [{ on: start, command: [/usr/local/bin/announce, web] }]
 ---
 routing: { daemon: bird }
