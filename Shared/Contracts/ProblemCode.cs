@@ -281,7 +281,7 @@ public static class ProblemCode
     public const string ServerLost = "server-lost";
 
     /// <summary>
-    /// A real server, a node or a VIP shows a check a certificate that has expired. With the <c>reason</c> <c>certificate-ending</c>, it
+    /// The certificate of a real server, a node or a VIP has expired. With the <c>reason</c> <c>certificate-ending</c>, it
     /// expires within two weeks.
     /// </summary>
     /// <manual severity="warning" subject="real server, group/condition, group, service" details="served.md#certificates"/>

@@ -54,10 +54,8 @@ public static class RemedyGuide
         ProblemCode.AddressNowhere => [CheckInterface(Node)],
         ProblemCode.NotServed => [CheckOwner(Node), CheckForwarding(Node), CheckNat(Node)],
         ProblemCode.PartlyServed =>
-        [
-            CheckObserver(Node), AdmitObservers(Node, Group), OpenPort(Group), AnswerAtVip(Group), CheckStalledServer("SERVER"),
-            CheckReturnPath(Node),
-        ],
+            [CheckObserver(Node), AdmitObservers(Node, Group), OpenPort(Group), AnswerAtVip(Group), CheckStalledServer("SERVER"),
+                CheckReturnPath(Node)],
         ProblemCode.LinkSilent => [CheckObserver(Node)],
         ProblemCode.RoutesDiffer => [EqualRoutes],
         ProblemCode.GroupFailed => [CleanUp(Group, Node)],

@@ -30,7 +30,6 @@ groups:
       - { kind: file, name: blocked, file: /run/web-blocked }
       - { kind: tcp, name: listens, port: 443 }
       - { kind: http, name: health, request: /health, fall: 2 }
-      - { kind: check, name: resolves, check: { type: negotiate, service: dns, request: example.net } }
     notify: [{ on: start, command: [/usr/local/bin/announce, web] }]
 ---
 routing: { daemon: bird }
@@ -88,3 +87,9 @@ nodes:
     outOfService: { standby: true, drained: ["http/192.0.2.11:80"] }
   - { name: lb2, roles: [director], addresses: [{ path: lan, address: 192.0.2.12 }] }
   - { name: voter, addresses: [{ path: lan, address: 192.0.2.13 }] }
+---
+groups:
+  - name: dns
+    resources: [{ kind: ip, name: vip, address: 192.0.2.53 }]
+    conditions:
+      - { kind: check, name: resolves, check: { type: negotiate, service: dns, request: router.lan } }
