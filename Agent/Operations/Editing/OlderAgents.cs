@@ -37,6 +37,8 @@ public static class OlderAgents
             yield return "alerts.command";
         if (topology.VirtualServices.SelectMany(service => service.RealServers).Any(server => server.SelfTest is not null))
             yield return "selfTest";
+        if (topology.Groups.SelectMany(group => group.Conditions ?? []).Any(condition => condition is CheckCondition))
+            yield return "kind: check";
     }
 
     private static IEnumerable<string> NewInSixth(ClusterTopology topology)

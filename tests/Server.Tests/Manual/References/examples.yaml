@@ -87,3 +87,9 @@ nodes:
     outOfService: { standby: true, drained: ["http/192.0.2.11:80"] }
   - { name: lb2, roles: [director], addresses: [{ path: lan, address: 192.0.2.12 }] }
   - { name: voter, addresses: [{ path: lan, address: 192.0.2.13 }] }
+---
+groups:
+  - name: dns
+    resources: [{ kind: ip, name: vip, address: 192.0.2.53 }]
+    conditions:
+      - { kind: check, name: resolves, check: { type: negotiate, service: dns, request: router.lan } }
