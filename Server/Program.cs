@@ -3,6 +3,7 @@ using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Api.OpenApi;
 using ClusterPortal.Server.Cli;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Hosting;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Monitoring;
@@ -13,7 +14,18 @@ if (PortalCommands.Has(args))
 
 // The pages' files and the settings lie beside the program, wherever it is started from.
 var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
-var (connectionString, own) = await DataServices.FindAsync(builder.Configuration, Console.Error.WriteLine, CancellationToken.None);
+string connectionString;
+PrivatePostgres? own;
+try
+{
+    (connectionString, own) = await DataServices.FindAsync(builder.Configuration, Console.Error.WriteLine, CancellationToken.None);
+}
+catch (InvalidOperationException e)
+{
+    await Console.Error.WriteLineAsync(e.Message);
+    return 1;
+}
+
 await using var postgres = own;
 builder.WebHost.ConfigureKestrel(k =>
 {

@@ -20,8 +20,8 @@ public static class AlertConditions
     {
         var view = ClusterView.Of(status, now);
         var silencing = new Silencing(view, now);
-        var faults = view.Problems.Where(p => p.Severity > ProblemSeverity.Info && only?.Contains(p.Key) != false && IsFault(p, view))
-            .ToList();
+        var faults = view.Problems.Where(p => p.Severity > ProblemSeverity.Info || p.Code == ProblemCode.PortalUpkeep)
+            .Where(p => only?.Contains(p.Key) != false && IsFault(p, view)).ToList();
         var roots = RootCause.Of(faults).SelectMany(root => root.Consequences, (root, effect) => (effect.Key, root.Problem))
             .ToDictionary(StringComparer.Ordinal);
         return faults.ConvertAll(p => Of(p, roots.GetValueOrDefault(p.Key), view, silenceSeconds) with { Silenced = silencing.Covers(p) });

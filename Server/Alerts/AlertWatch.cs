@@ -85,7 +85,7 @@ public sealed partial class AlertWatch(
         }
     }
 
-    /// <summary>The end of a pause's alert says how long the pause was, and what moved. The agents report that some seconds later.</summary>
+    /// <summary>The end of a pause's alert gives its length and what moved, which the agents report some seconds later.</summary>
     private bool AwaitsReportOfPause(LiveCluster cluster, IEnumerable<ClusterAlert> ending) =>
         ending.Any(alert => AlertingEvents.MayStandForPause(alert.Kind))
         && NetworkPause.MayBeReported(cluster.Events, Microseconds.Since1970(time.GetUtcNow()));

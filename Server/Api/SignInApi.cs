@@ -40,7 +40,12 @@ public static class SignInApi
         return TypedResults.NoContent();
     }
 
-    private static Ok<PortalUser> Me(HttpContext http) => TypedResults.Ok(http.Actor().ToUser());
+    private static Ok<PortalUser> Me(HttpContext http, UpkeepWatch upkeep)
+    {
+        var id = http.User.FindFirst(System.Security.Claims.ClaimTypes.NameIdentifier)?.Value;
+        var end = Guid.TryParse(id, out var caller) ? upkeep.NearEndOf(caller) : null;
+        return TypedResults.Ok(http.Actor().ToUser() with { TokenEndsAt = end });
+    }
 
     private static async Task<Results<Created<SignInLink>, ProblemHttpResult>> CreateLink(HttpContext http, AccessStore store,
         PublicAddress address, NewSignInLink? body = null)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
@@ -16,7 +17,8 @@ public static class PortalCommands
     /// <summary>A command tries only once, and a new process on a busy machine needs seconds for its first connection.</summary>
     private const int ConnectSeconds = 30;
 
-    public static bool Has(string[] args) => args is ["backup" or "restore" or "admin-link" or "admin-token" or "verify-audit", ..];
+    public static bool Has(string[] args) =>
+        args is ["backup" or "restore" or "upgrade-database" or "admin-link" or "admin-token" or "verify-audit", ..];
 
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(string[] args, CancellationToken cancellationToken)
@@ -25,6 +27,8 @@ public static class PortalCommands
         var configuration = new ConfigurationBuilder().AddJsonFile("appsettings.json", optional: true).AddEnvironmentVariables().AddCommandLine([.. args.Skip(1).SkipWhile(a => !a.StartsWith("--", StringComparison.Ordinal))]).Build();
         try
         {
+            if (args[0] == "upgrade-database")
+                return await UpgradeAsync(configuration, cancellationToken);
             var (connectionString, own) = await DataServices.JoinAsync(configuration, cancellationToken);
             await using var postgres = own;
             var services = new ServiceCollection().AddSingleton<IConfiguration>(configuration).AddSingleton(TimeProvider.System).AddLogging();
@@ -50,6 +54,33 @@ public static class PortalCommands
     }
 
     private static bool IsWord(string argument) => !argument.StartsWith("--", StringComparison.Ordinal);
+
+    private static async Task<int> UpgradeAsync(IConfiguration configuration, CancellationToken cancellationToken)
+    {
+        if (DatabaseUpgrade.PrivateDirectory(configuration) is not { } directory)
+            return await SayAsync("This portal has no private database. Upgrade your own PostgreSQL with its tools.");
+
+        // Both servers have sessions of their own, so only this process can stop them.
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var onTermination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var onHangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
+        try
+        {
+            await Console.Out.WriteLineAsync(await new DatabaseUpgrade(directory).RunAsync(stop.Token));
+            return 0;
+        }
+        catch (OperationCanceledException)
+        {
+            return await SayAsync("Interrupted. The old database stays in use.");
+        }
+
+        void Stop(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            stop.Cancel();
+        }
+    }
 
     /// <summary>For the first admin, and for one who has lost the password.</summary>
     private static async Task<int> LinkAsync(ServiceProvider provider, IConfiguration configuration, string name, CancellationToken cancellationToken)

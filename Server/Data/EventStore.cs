@@ -136,7 +136,8 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
             $"""
             DELETE FROM events WHERE id IN (
               SELECT e.id FROM events e WHERE e.at < {before}
-              AND e.sequence IS DISTINCT FROM (SELECT max(l.sequence) FROM events l WHERE l.agent_id = e.agent_id) LIMIT {limit})
+              AND (e.agent_id IS NULL OR e.sequence IS DISTINCT FROM (SELECT max(l.sequence) FROM events l WHERE l.agent_id = e.agent_id))
+              LIMIT {limit})
             """,
             cancellationToken);
     }

@@ -22,6 +22,7 @@ public static class DataServices
             return (configured, null);
         if (configuration["DataDirectory"] is not { Length: > 0 } directory)
             throw new InvalidOperationException("No database is configured. Use --DataDirectory DIRECTORY for a private PostgreSQL, or --ConnectionStrings:Portal for an existing one.");
+        using var noUpgrade = new DatabaseUpgrade(Path.Combine(directory, "pg")).Exclude();
         var own = await PrivatePostgres.StartAsync(Path.Combine(directory, "pg"),
             durable: !configuration.GetValue("DataDirectory:Volatile", false), log: log, cancellationToken: cancellationToken);
         return (own.ConnectionString, own);
@@ -32,10 +33,13 @@ public static class DataServices
         IConfiguration configuration, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(configuration);
-        if (string.IsNullOrEmpty(configuration.GetConnectionString("Portal"))
-            && configuration["DataDirectory"] is { Length: > 0 } directory
-            && await PrivatePostgres.FindRunningAsync(Path.Combine(directory, "pg"), cancellationToken) is { } running)
-            return (running, null);
+        if (DatabaseUpgrade.PrivateDirectory(configuration) is { } directory)
+        {
+            using var noUpgrade = new DatabaseUpgrade(directory).Exclude();
+            if (await PrivatePostgres.FindRunningAsync(directory, cancellationToken) is { } running)
+                return (running, null);
+        }
+
         var found = await FindAsync(configuration, log: null, cancellationToken);
         found.Own?.StopsAdopted = false; // the portal may have started in the meantime
         return found;

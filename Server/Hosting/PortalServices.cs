@@ -161,6 +161,7 @@ public static class PortalServices
         services.AddSingleton<AlertTest>();
         services.AddSingleton<RollbackAlert>();
         services.AddSingleton<UnstoredDeliveries>();
+        services.AddSingleton<UpkeepWatch>().AddHostedService(s => s.GetRequiredService<UpkeepWatch>());
         services.AddHostedService<AlertWatch>();
         services.AddHostedService<AlertSender>();
     }

@@ -7,10 +7,16 @@ using System.Text;
 
 namespace ClusterPortal.Server.Install;
 
-/// <summary>A self-signed certificate and its key in one PEM file. Renewal keeps the key, and so the fingerprint.</summary>
+/// <summary>A certificate and the key that has signed it, in one PEM file. Renewal keeps the key, and so the fingerprint.</summary>
 public static class GeneratedCertificate
 {
     private const int AuthorityYears = 20;
+
+    /// <summary>OpenSSL takes a certificate with its issuer's name for self-signed, and then looks for no CA.</summary>
+    private const string Subject = "CN=ClusterPortal portal";
+
+    /// <summary>Users have copies of the CA's file with this name.</summary>
+    private const string Issuer = "CN=ClusterPortal";
 
     /// <summary>Within the 398 days that browsers accept.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(365);
@@ -29,11 +35,14 @@ public static class GeneratedCertificate
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         if (File.Exists(file))
             key.ImportFromPem(File.ReadAllText(file));
-        var request = new CertificateRequest("CN=ClusterPortal", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(Subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(Names(publicHost));
         request.CertificateExtensions.Add(
             new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false)); // serverAuth
-        using var certificate = request.CreateSelfSigned(now.AddDays(-1), now + Lifetime);
+        var keyId = new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false);
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(keyId));
+        using var certificate = request.Create(new X500DistinguishedName(Issuer), X509SignatureGenerator.CreateForECDsa(key),
+            now.AddDays(-1), now + Lifetime, serialNumber: RandomNumberGenerator.GetBytes(16));
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         var options = new FileStreamOptions
         {
@@ -51,14 +60,15 @@ public static class GeneratedCertificate
     }
 
     /// <summary>
-    /// Writes a long-lived CA certificate with the same name and key, so it is the issuer of every renewal. Prometheus cannot pin a key.
+    /// Writes a long-lived CA certificate with the same key, so it is the issuer of every renewal. Prometheus cannot pin a key.
     /// </summary>
     internal static void WriteAuthority(string file, X509Certificate2 certificate)
     {
         using var key = certificate.GetECDsaPrivateKey();
         if (key is null)
             return; // the user has put another certificate in its place
-        var request = new CertificateRequest(certificate.SubjectName, key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(certificate.IssuerName, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         var start = new DateTimeOffset(certificate.NotBefore);

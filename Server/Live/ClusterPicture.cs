@@ -25,6 +25,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     public FailoverReadiness? Readiness { get; init; }
 
+    public IReadOnlyList<UpkeepItem> Upkeep { get; init; } = [];
+
     /// <value>The one part that changes in place. All later pictures share it.</value>
     public Confirmations Confirmations { get; } = new();
 
@@ -129,6 +131,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         UnknownRevisions = [.. Head.Unknown.Values.OrderBy(u => u.Node, StringComparer.Ordinal)],
         Alerts = Alerts,
         Readiness = Readiness,
+        Upkeep = Upkeep.Count > 0 ? Upkeep : null,
         Topology = Shown,
         Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))],
         Probes = Probes() is [_, ..] probes ? probes : null,

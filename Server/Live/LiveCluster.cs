@@ -197,6 +197,8 @@ public sealed class LiveCluster : IDisposable
 
     public void Assessed(FailoverReadiness readiness) => Write(p => p with { Readiness = readiness });
 
+    public void Needs(IReadOnlyList<UpkeepItem> upkeep) => Write(p => p.Upkeep.SequenceEqual(upkeep) ? p : p with { Upkeep = upkeep });
+
     /// <summary>An operation has begun, or moved on.</summary>
     public void Operated(ClusterOperation operation) => Write(p => p.WithOperation(operation));
 

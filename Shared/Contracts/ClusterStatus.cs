@@ -47,6 +47,9 @@ public sealed record ClusterStatus
     /// <value>Revisions that nodes hold and the portal lacks. While there are any, the topology cannot be changed.</value>
     public IReadOnlyList<UnknownRevision> UnknownRevisions { get; init; } = [];
 
+    /// <value>What the portal itself needs soon, including tokens that have a role in this cluster; null: nothing.</value>
+    public IReadOnlyList<UpkeepItem>? Upkeep { get; init; }
+
     /// <value>Open alerts and the latest deliveries.</value>
     public ClusterAlerts Alerts { get; init; } = ClusterAlerts.None;
 

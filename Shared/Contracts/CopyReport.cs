@@ -11,4 +11,7 @@ public sealed record CopyReport(string Resource, bool Primary, int? Score = null
 
     /// <value>As primary, it commits only with so many replicating standbys. Null: none, or unknown.</value>
     public int? NeededStandbys { get; init; }
+
+    /// <value>True: it is a PostgreSQL primary that waits for no standby. Null: it is not, or that is unknown.</value>
+    public bool? Asynchronous { get; init; }
 }

@@ -68,7 +68,7 @@ public static class NodeWarning
     /// </summary>
     public const string NoCurrentCopy = "no-current-copy";
 
-    /// <summary>A primary has had fewer standbys than its commits need for 6 s, or cannot save its data.</summary>
+    /// <summary>A primary has had fewer standbys than its commits need for 6 s, cannot save its data, or refuses all writes.</summary>
     public const string CannotCommit = "cannot-commit";
 
     /// <summary>

@@ -10,5 +10,8 @@ public sealed record PortalUser(string Name, string Role)
     /// <value>Lower roles elsewhere, from further groups of a single sign-on user.</value>
     public IReadOnlyList<Grant>? OtherRoles { get; init; }
 
+    /// <value>When the caller's API token expires, if the portal warns of that already; otherwise absent.</value>
+    public DateTimeOffset? TokenEndsAt { get; init; }
+
     public Rights ToRights() => new(Role, Clusters, OtherRoles);
 }

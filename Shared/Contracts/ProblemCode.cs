@@ -275,6 +275,17 @@ public static class ProblemCode
     /// <manual severity="warning" subject="real server" details="load-balancing.md#when-a-real-servers-node-is-lost"/>
     public const string ServerLost = "server-lost";
 
+    /// <summary>A PostgreSQL primary waits for no standby, although another copy is set to. A failover can lose rows.</summary>
+    /// <manual severity="warning" subject="group" details="guides/postgresql.md#change-a-setting"/>
+    public const string NotSynchronous = "not-synchronous";
+
+    /// <summary>
+    /// An API token that is in use, or the portal's certificate, ends within two weeks, or a newer PostgreSQL is installed for the
+    /// portal. It opens an alert, and leaves the verdict as it is.
+    /// </summary>
+    /// <manual severity="info" subject="cluster" details="portal.md#what-the-portal-warns-of-in-advance"/>
+    public const string PortalUpkeep = "portal-upkeep";
+
     /// <summary>It passes its check, but shows a certificate that has expired.</summary>
     /// <manual severity="warning" subject="real server" details="load-balancing.md#health-checks"/>
     public const string CertificateExpired = "certificate-expired";

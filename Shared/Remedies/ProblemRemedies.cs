@@ -147,6 +147,17 @@ internal static class ProblemRemedies
 
     public static Sentence MakeAvailable(string nodes) => $"Make {nodes} available again.";
 
+    public static Sentence MatchSynchronousSettings(string node) =>
+        $"Set \"synchronous_standby_names\" and \"synchronous_commit\" on {node} as on the other nodes, and reload PostgreSQL. "
+        + $"Also look for a value from ALTER SYSTEM.";
+
+    public static Sentence ReplaceToken => $"Create a new token, give it to the program that uses this one, and revoke this one.";
+
+    public static Sentence RenewPortalCertificate =>
+        $"Overwrite the portal's certificate with a new one. If the portal generates it, its log says why it cannot.";
+
+    public static Sentence UpgradeDatabase => $"Stop the portal, run \"clusterportal-server upgrade-database\", and start it again.";
+
     internal static Sentence HoldService => $"Set the service's \"group\" to a group with a director resource, or remove the service.";
 
     public static Sentence RaiseWeight => $"End a drain, raise a weight, or add a real server.";

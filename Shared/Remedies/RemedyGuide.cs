@@ -68,6 +68,8 @@ public static class RemedyGuide
         ProblemCode.ServersUnreachable => [ReachServers(Node)],
         ProblemCode.ResourceImpaired => [RepairResource],
         ProblemCode.PingGroupDown => [CheckPingGroup],
+        ProblemCode.NotSynchronous => [MatchSynchronousSettings(Node)],
+        ProblemCode.PortalUpkeep => [ReplaceToken, RenewPortalCertificate, UpgradeDatabase],
         ProblemCode.HostUnready => [PrepareHost],
         ProblemCode.TableRefused => [FixRefusal],
         ProblemCode.CertificateExpired => [RenewCertificate],

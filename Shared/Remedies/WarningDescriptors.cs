@@ -121,8 +121,8 @@ public static class WarningDescriptors
         new(NodeWarning.CopyNeedsRebuild, Warning, BeforeColon, Rebuild("CLONE")),
         new(NodeWarning.NoCurrentCopy, Warning, BeforeColon, Choose("CLONE")),
         new(NodeWarning.CannotCommit, Critical, BeforeColon,
-            $"Bring a standby back: start its node, end its standby mode, or follow the remedy for its copy. If the server cannot save "
-            + $"its data, free space on its disk."),
+            $"If standbys are missing, bring one back: start its node, end its standby mode, or follow the remedy for its copy. "
+            + $"Otherwise end the cause that the server names, such as a full disk, a memory limit or a read-only setting."),
         new(NodeWarning.DiskRefuses, Warning, WholeNode,
             $"Free some space in the agent's state directory, or remount its file system read-write."),
         new(NodeWarning.DiskLow, Warning, WholeNode, $"Free some space on the file system of the agent's state directory."),

@@ -35,6 +35,11 @@ public sealed record CopyReading(string Database, LogPosition Position)
     /// <value>What keeps the server from accepting writes, now or after a promotion, if anything does.</value>
     public Sentence? WriteObstacle { get; init; }
 
+    /// <value>
+    /// The server's words for refusing a write now. Unlike an obstacle it is only reported, because its standbys would refuse too.
+    /// </value>
+    public string? WriteRefusal { get; init; }
+
     /// <value>It forgets its position in a restart, and replaces its data by itself if it cannot follow.</value>
     public bool IsInMemory { get; init; }
 

@@ -36,6 +36,7 @@ public sealed class CopyStatus
             _ => false,
         },
         NeededStandbys = Watch.Reading?.NeededStandbys is > 0 and var needed ? needed : null,
+        Asynchronous = _copy.IsPrimary && Watch.Reading is { IsPrimary: true, IsInMemory: false, NeededStandbys: 0 } ? true : null,
     };
 
     public IEnumerable<string> Warnings => new[] { Warning, StandstillWarning }.OfType<string>();
@@ -49,6 +50,8 @@ public sealed class CopyStatus
         { Reading.WriteObstacle: { } obstacle } => NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it cannot take over: {obstacle}"),
         { Phase: CopyPhase.Primary, FullFolder: { } folder } =>
             NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: {CopyHold.DiskIsFull(folder)}"),
+        { Phase: CopyPhase.Primary, Reading.WriteRefusal: { } refusal } when !AwaitsStandbys =>
+            NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {refusal}"),
         { IsUnwell: true, Phase: CopyPhase.Behind, FullFolder: { } folder } =>
             NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: {CopyHold.DiskIsFull(folder)}"),
         { IsUnwell: true, Phase: CopyPhase.Behind, ReplayStandsStill: true } =>
@@ -67,6 +70,9 @@ public sealed class CopyStatus
     private string? StandstillWarning => Watch is { AreAllStopped: true, Hold.Reading: { } held }
         ? NoCurrentCopy($"no copy of the last primary's data runs", held.Position)
         : null;
+
+    /// <value>After a promotion the standbys need a moment to connect, and Redis refuses writes until then.</value>
+    private bool AwaitsStandbys => !Watch.IsUnwell && Watch.Reading?.ReadyStandbys < Watch.Reading?.NeededStandbys;
 
     private CopyWatch Watch => _copy.Watch;
 

@@ -12,6 +12,8 @@ internal sealed class LogLine(bool journal, TimeProvider time, KnownSecrets? sec
 {
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
+        if (IsBrokenConnection(logEntry.Category, logEntry.Exception))
+            return;
         var (priority, level) = logEntry.LogLevel switch
         {
             LogLevel.Critical => ("<2>", "crit"),
@@ -24,4 +26,10 @@ internal sealed class LogLine(bool journal, TimeProvider time, KnownSecrets? sec
         var text = logEntry.Formatter(logEntry.State, logEntry.Exception) + (logEntry.Exception is { } e ? $" {e}" : "");
         textWriter.WriteLine(start + (secrets?.Redactor.Clean(text) ?? text).ReplaceLineEndings(" "));
     }
+
+    /// <summary>SignalR logs it with several stack traces. The link to the portal logs its reason in one line.</summary>
+    private static bool IsBrokenConnection(string category, Exception? failure) =>
+        category.StartsWith("Microsoft.AspNetCore.SignalR.Client", StringComparison.Ordinal)
+        && failure is System.Net.WebSockets.WebSocketException or IOException or HttpRequestException or TimeoutException
+            or OperationCanceledException;
 }

@@ -33,7 +33,7 @@ internal static class StatusCommands
         command.SetAction(async (parsed, cancel) =>
         {
             if (parsed.GetValue(Flags.Nagios))
-                return (await ReadAsPluginAsync(parsed, time, cancel)).Print();
+                return (await PluginResult.InTimeAsync(() => ReadAsPluginAsync(parsed, time, cancel), "agent", time)).Print();
             if (parsed.GetValue(Flags.Watch) && parsed.GetValue(Flags.CheckHealth))
                 throw new AgentException("--check needs a command that ends. Leave out --watch.", ExitCodes.Usage);
             for (string? shown = null; parsed.GetValue(Flags.Watch); await Task.Delay(Interval, time, cancel))

@@ -24,7 +24,7 @@ internal static class StatusCommand
         return Session.RunWithExitCode(command, async session =>
         {
             if (session.Args.GetValue(Flags.Nagios))
-                return (await ReadAsPluginAsync(session)).Print();
+                return (await PluginResult.InTimeAsync(() => ReadAsPluginAsync(session), "portal", TimeProvider.System)).Print();
             if (session.Args.GetValue(watch))
             {
                 if (session.Args.GetValue(check))
@@ -49,7 +49,12 @@ internal static class StatusCommand
             return PluginResult.Unknown("--nagios has its own output and exit codes. Leave out --check, --watch and --output.");
         try
         {
-            return PluginResult.WorstOf((await ReadAsync(session)).Clusters);
+            var result = PluginResult.WorstOf((await ReadAsync(session)).Clusters);
+
+            // Only the check's own token raises its state, because the check itself fails when that ends.
+            if ((await session.Portal.GetAsync("me"))["tokenEndsAt"]?.GetValue<DateTimeOffset>() is not { } end)
+                return result;
+            return result.WithWarning($"The token of this check expires at {Wording.Time(end)}. Replace it.");
         }
         catch (Exception e) when (Session.Explain(e) is { } failure)
         {

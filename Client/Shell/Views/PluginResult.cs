@@ -19,6 +19,23 @@ internal sealed record PluginResult(PluginState State, string Text)
     /// <summary>A cluster whose state is unknown may be down, so it ranks above one with a warning.</summary>
     private static readonly PluginState[] WorstFirst = [PluginState.Critical, PluginState.Unknown, PluginState.Warning, PluginState.Ok];
 
+    /// <summary>NRPE gives up after 10 s, and then reports CRITICAL.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
+
+    /// <param name="read">May block its thread, which ends with the process.</param>
+    /// <param name="source">Who is asked.</param>
+    public static async Task<PluginResult> InTimeAsync(Func<Task<PluginResult>> read, string source, TimeProvider time)
+    {
+        try
+        {
+            return await Task.Run(read).WaitAsync(Limit, time);
+        }
+        catch (TimeoutException)
+        {
+            return Unknown($"The {source} did not answer within {Limit.Seconds} s.");
+        }
+    }
+
     public static PluginResult Unknown(string reason) => new(PluginState.Unknown, reason);
 
     /// <summary>A monitoring system would read the usual exit code of a usage error, 2, as an outage.</summary>
@@ -37,6 +54,8 @@ internal sealed record PluginResult(PluginState State, string Text)
         var count = clusters.Count > 1 ? $"Healthy clusters: {healthy} of {clusters.Count}. " : "";
         return result with { Text = $"{count}{worst.Name}: {result.Text}" };
     }
+
+    public PluginResult WithWarning(string warning) => new(State == PluginState.Ok ? PluginState.Warning : State, $"{Text} {warning}");
 
     /// <returns>The exit code.</returns>
     public int Print()

@@ -23,6 +23,30 @@ internal static class CopyRules
         return CopyView.On(view, report).Any(copy => copy.Resource == clone && (isStandby || copy.State == "behind"));
     }
 
+    /// <summary>The node warns of a copy that the group runs or promotes.</summary>
+    public static bool WarnsOfCopy(NodeReport? report, GroupView group) => report is not null
+        && group.Declared.Resources.Select(CloneOf).OfType<string>()
+            .Any(clone => Array.Exists(Codes, code => WarningDescriptors.Names(report.Warnings, code, clone)));
+
+    /// <summary>Settings do not replicate, so the standbys still show what was meant after somebody has changed the primary.</summary>
+    public static IEnumerable<Finding> AsynchronousPrimaries(ClusterView view)
+    {
+        var copies = view.Reports.SelectMany(report => report.Copies ?? [], (report, copy) => (report.Node, Copy: copy)).ToList();
+        foreach (var (node, primary) in copies.Where(one => one.Copy is { Primary: true, Asynchronous: true }))
+        {
+            var clone = primary.Resource;
+            var waiting = copies.Where(one => one.Copy.Resource == clone && one.Copy.NeededStandbys > 0);
+            var synchronous = Finding.Names(waiting.Select(one => one.Node));
+            if (synchronous.Length == 0 || GroupOf(view, clone) is not { } group)
+                continue;
+            yield return new(ProblemCode.NotSynchronous, ProblemSeverity.Warning, SubjectKind.Group, group.Name,
+                $"{clone} on {node} commits without a standby, although it is set to be synchronous on {synchronous}. "
+                + $"A failover can lose rows.",
+                ProblemRemedies.MatchSynchronousSettings(node))
+            { Item = clone, Nodes = [node] };
+        }
+    }
+
     /// <summary>Such a copy has no score. The problem of its own group says why it does not run.</summary>
     public static bool IsRoleOfStoppedCopy(ClusterView view, NodeReport report, GroupView group, string resource) =>
         group.Declared.Resources.FirstOrDefault(r => r.Name == resource) is PrimaryResource role

@@ -222,7 +222,8 @@ internal static class GroupRules
     {
         if (group is not { EligibleNodes: 1, Owners.Count: > 0 }
             || group.Unfit.ToList() is not [_, ..] unfit
-            || unfit.Exists(candidate => LastResorts.WouldBeTried(view, group, candidate)))
+            || unfit.Exists(candidate => LastResorts.WouldBeTried(view, group, candidate))
+            || unfit.TrueForAll(candidate => CopyRules.WarnsOfCopy(view.ReportOf(candidate.Node), group)))
             return null;
         var nodes = unfit.ConvertAll(c => c.Node);
         return new(ProblemCode.NoStandby, Warning, SubjectKind.Group, group.Name,

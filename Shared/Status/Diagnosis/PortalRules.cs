@@ -72,6 +72,27 @@ internal static class PortalRules
         }
     }
 
+    /// <summary>These are no faults of the cluster. As warnings they would change its verdict, and fail scripts that check it.</summary>
+    public static IEnumerable<Finding> Upkeep(ClusterView view)
+    {
+        foreach (var item in view.Status.Upkeep ?? [])
+        {
+            var end = item.EndsAt?.UtcDateTime.ToString("yyyy-MM-dd HH:mm", System.Globalization.CultureInfo.InvariantCulture);
+            if (item.Kind == UpkeepItem.Token)
+                yield return Of(item, $"API token {item.Name} is in use, but valid only until {end} UTC.", ProblemRemedies.ReplaceToken);
+            if (item.Kind == UpkeepItem.Certificate)
+                yield return Of(item, $"The portal's certificate is valid only until {end} UTC.", ProblemRemedies.RenewPortalCertificate);
+            if (item.Kind == UpkeepItem.Database)
+            {
+                yield return Of(item, $"PostgreSQL {item.Name} is installed, but the portal's database still needs an older version.",
+                    ProblemRemedies.UpgradeDatabase);
+            }
+        }
+
+        static Finding Of(UpkeepItem item, Sentence message, Sentence remedy) =>
+            new(ProblemCode.PortalUpkeep, Info, SubjectKind.Cluster, "", message, remedy) { Item = $"{item.Kind} {item.Name}".TrimEnd() };
+    }
+
     public static bool IsRollingOut(ClusterStatus status) =>
         status.Operations?.Any(o => o is { Kind: OperationKind.Apply, State: OperationState.Running }) == true;
 

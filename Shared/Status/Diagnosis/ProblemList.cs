@@ -20,7 +20,7 @@ internal sealed class ProblemList
 
     public static IReadOnlyList<ClusterProblem> Of(ClusterView view)
     {
-        var entries = ServedRules.After(view, [.. Findings(view)])
+        var entries = ServedRules.After(view, [.. Findings(view), .. PortalRules.Upkeep(view)])
             .DistinctBy(finding => finding.Key, StringComparer.Ordinal).Select(f => new Entry(f)).ToList();
         var list = new ProblemList(entries);
         entries.ForEach(list.Link);
@@ -59,7 +59,7 @@ internal sealed class ProblemList
         [
             .. revisions, .. NodeRules.Of(view), .. WarningRules.Of(view), .. QuorumRules.Of(view), .. GroupRules.Of(view),
             .. RouteRules.Of(view), .. DirectorRules.Of(view), .. CloudRules.Of(view),
-            .. ServiceRules.Of(view), .. PortalRules.Agents(view),
+            .. ServiceRules.Of(view), .. CopyRules.AsynchronousPrimaries(view), .. PortalRules.Agents(view),
         ];
         return Installation.IsUnderWay(view) ? Installation.Explain(view, findings) : findings;
     }

@@ -27,7 +27,7 @@ internal static class VerdictRules
         ProblemCode.StrayRoute, ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown,
         ProblemCode.CloneIncomplete, ProblemCode.PartlyServed, ProblemCode.LinkSilent, ProblemCode.RoutesDiffer,
         ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.DeliveryFailed,
-        ProblemCode.TablesDiffer,
+        ProblemCode.TablesDiffer, ProblemCode.NotSynchronous,
         ProblemCode.ResourceImpaired, ProblemCode.TableRefused, ProblemCode.CertificateExpired, ProblemCode.PingGroupDown,
         ProblemCode.ServersUnreachable, ProblemCode.HostUnready, ProblemCode.SyncUnheard,
         ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
@@ -142,6 +142,8 @@ internal static class VerdictRules
         var nodes = ("nodes", Names(problem.SubjectKind == SubjectKind.Node ? alike : problem.Nodes));
         return problem.Code switch
         {
+            NodeWarning.CannotCommit =>
+                Degraded(NodeFault, ("nodes", subject), ("fault", problem.Code), ("warning", data["warning"]), ("variant", problem.Code)),
             _ when data.TryGetValue("warning", out var warning) =>
                 Degraded(NodeFault, ("nodes", subject), ("fault", problem.Code), ("warning", warning)),
             ProblemCode.RevisionUnknown => Degraded(problem.Code, nodes, ("what", data["revision"])),

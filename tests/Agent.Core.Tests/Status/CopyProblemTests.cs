@@ -27,6 +27,18 @@ public sealed class CopyProblemTests
     }
 
     [Theory]
+    [InlineData(true, 1, true)]
+    [InlineData(true, null, false)]
+    [InlineData(null, 1, false)]
+    public void A_primary_that_alone_is_known_to_be_asynchronous_is_a_warning(bool? isAsynchronous, int? othersNeed, bool warns)
+    {
+        var primary = Primary with { NeededStandbys = null, Asynchronous = isAsynchronous };
+        var view = View((primary, null), (Replicating with { NeededStandbys = othersNeed }, null), (Replicating, null));
+
+        Assert.Equal(warns, view.Verdict.Data.GetValueOrDefault("reason") == ProblemCode.NotSynchronous);
+    }
+
+    [Theory]
     [InlineData("host1", false, true)]
     [InlineData("host2", false, true)]
     [InlineData("host3", false, false)]

@@ -32,7 +32,7 @@ public sealed class CertificateTests(SecurePortal portal) : IClassFixture<Secure
     }
 
     [Fact]
-    public async Task Prometheus_trusts_a_renewed_certificate_through_the_CA_file_of_the_old_one()
+    public async Task Prometheus_and_curl_trust_a_renewed_certificate_through_the_CA_file_of_the_old_one()
     {
         var settings = new ConfigurationBuilder().AddCommandLine(["--urls", "https://*:5443", "--DataDirectory", _state]).Build();
         var lastYear = new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-350));
@@ -43,6 +43,25 @@ public sealed class CertificateTests(SecurePortal portal) : IClassFixture<Secure
             Child.RunAsync(1, "env", $"SSL_CERT_FILE={Path.Combine(_state, trusted)}", "promtool", "query", "instant", portal.Url, "up");
         Assert.Contains("unknown authority", await AskAsync("tls.pem"));
         Assert.Contains("client error: 401", await AskAsync("tls-ca.pem")); // an answer in HTTP, so TLS has succeeded
+        await Child.RunAsync(0, "curl", "-sS", "--noproxy", "*", "--cacert", Path.Combine(_state, "tls-ca.pem"), portal.Url + "/healthz");
+    }
+
+    [Theory]
+    [InlineData(90, 15, false)]
+    [InlineData(90, 13, true)]
+    [InlineData(6, 2, false)]
+    [InlineData(6, 1, true)]
+    public void The_end_of_a_certificate_is_near_two_weeks_before_or_in_the_last_quarter(int lifeDays, int daysLeft, bool isNear)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var end = DateTimeOffset.UtcNow.AddDays(daysLeft);
+        using var own = new CertificateRequest("CN=portal", key, HashAlgorithmName.SHA256).CreateSelfSigned(end.AddDays(-lifeDays), end);
+        File.WriteAllText(_state, $"{own.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+        var settings = new ConfigurationBuilder()
+            .AddCommandLine(["--urls", "https://*:5443", "--Kestrel:Certificates:Default:Path", _state]).Build();
+
+        var certificate = new PortalCertificate(settings, TimeProvider.System, NullLogger<PortalCertificate>.Instance);
+        Assert.Equal(isNear, certificate.NearEnd() is not null);
     }
 
     [Fact]

@@ -180,6 +180,8 @@ internal static class RemedyCases
         ("OCF agents", [NodeWarning.ToolRefused]),
         ("a database; build/ledger follows these remedies",
             [NodeWarning.CopyBehind, NodeWarning.CopyNeedsRebuild, NodeWarning.NoCurrentCopy, NodeWarning.CannotCommit]),
+        ("a database's own settings", [NotSynchronous]),
+        ("the portal's tokens, certificate and PostgreSQL", [PortalUpkeep]),
         ("a cloud", [NotAttached, AttachUnknown, ProbePortClosed]),
         ("the host code that reads DRBD and warns of it",
             [NodeWarning.ReplicaFrozen, NodeWarning.ReplicaLost, NodeWarning.ReplicaSplit, NodeWarning.ReplicaDegraded]),

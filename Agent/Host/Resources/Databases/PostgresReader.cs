@@ -12,14 +12,14 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
     private const int PsqlCouldNotConnect = 2;
 
     /// <summary>A standby has no received position until it has replayed its own log and asks for more.</summary>
-    private const string Query = """
+    private const string Query = $"""
         select system_identifier, pg_is_in_recovery(),
           case when pg_is_in_recovery() then pg_last_wal_receive_lsn() else pg_current_wal_flush_lsn() end, pg_last_wal_replay_lsn(),
           exists (select from pg_stat_wal_receiver where status = 'streaming'), current_setting('restore_command') <> '',
           case when names = '' then '' when current_setting('synchronous_commit') in ('off', 'local') then '0'
             else coalesce(substring(names from '([0-9]+)[[:space:]]*[(]'), '1') end,
           pg_size_bytes(current_setting('wal_segment_size')), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
-          current_setting('recovery_min_apply_delay') <> '0'
+          {PostgresWriteTest.Suspicion}, current_setting('recovery_min_apply_delay') <> '0'
         from pg_control_system(), current_setting('synchronous_standby_names') names;
         select state = 'streaming', sync_state, replay_lsn, application_name from pg_stat_replication
         where pid <> pg_backend_pid() limit 40;
@@ -41,8 +41,8 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
         var end = RunQuery();
         var rows = Array.ConvertAll(end.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries), row => row.Split('|'));
         isDelayed = rows is [[.., "t"], ..];
-        if (!end.Ok || rows.FirstOrDefault()
-            is not [var database, var standby, var last, var replay, var streams, var archive, var needs, var size, var paused, _])
+        if (!end.Ok || rows.FirstOrDefault() is not
+            [var database, var standby, var last, var replay, var streams, var archive, var needs, var size, var paused, var doubt, _])
             return null;
         var offset = PostgresFiles.Offset(last);
         var applied = PostgresFiles.Offset(replay);
@@ -58,6 +58,7 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
             IsStreaming = streams == "t",
             IsReplayPaused = paused == "t",
             WriteObstacle = paused == "t" ? LowLimit() : null,
+            WriteRefusal = doubt == "t" ? PostgresWriteTest.Refusal(server, port) : null,
             HasArchive = archive == "t",
             IsSynchronous = needs != "",
             NeededStandbys = (int)CopyState.Number(needs),

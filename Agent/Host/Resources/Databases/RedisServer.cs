@@ -22,9 +22,15 @@ internal sealed class RedisServer(OcfResource clone)
     /// <summary>The second follows a new password in a file that the server has not loaded.</summary>
     private static readonly string[] Refusals = ["ERR max number of clients reached", "NOAUTH Authentication required"];
 
+    /// <summary>CLIENT PAUSE holds a write back, and a failover waits for the reading.</summary>
+    private static readonly TimeSpan WritePatience = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>These errors are about one command, key, connection or moment.</summary>
+    private static readonly string[] PassingErrors = ["ERR", "WRONGTYPE", "NOPERM", "NOAUTH", "AUTH", "BUSY", "LOADING"];
+
     private string RunFolder => Parameter("rundir", "/var/run/redis");
 
-    public CopyReading? Read() => Parse(Query(Patience).Output);
+    public CopyReading? Read() => Parse(Query(Patience).Output) is { } reading ? reading with { WriteRefusal = TryWrite() } : null;
 
     /// <inheritdoc cref="IDatabase.Ask"/>
     public ServerAnswer Ask(TimeSpan longest) => AnswerOf(Query(longest));
@@ -55,7 +61,20 @@ internal sealed class RedisServer(OcfResource clone)
     private bool Runs(int process) => MountTable.Text(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/cmdline")) is { } line
         && Path.GetFileName(line.Split(' ', '\0')[0]) == Path.GetFileName(Parameter("bin", "redis-server"));
 
-    private ProgramEnd Query(TimeSpan longest)
+    /// <summary>Redis checks SETRANGE as it does any write. With an empty value, it neither creates nor changes the key.</summary>
+    /// <returns>Its refusal, if any.</returns>
+    private string? TryWrite()
+    {
+        var answer = Send("setrange clusterportal:write-test 0 \"\"\n", WritePatience).Output.Trim();
+        var code = answer.Split(' ')[0];
+        var isError = code.Length > 0 && code.All(char.IsAsciiLetterUpper);
+        return isError && !PassingErrors.Contains(code, StringComparer.Ordinal) ? ProgramEnd.Excerpt(answer) : null;
+    }
+
+    private ProgramEnd Query(TimeSpan longest) =>
+        Send("ping\ninfo replication\ninfo persistence\ninfo keyspace\nconfig get min-slaves-to-write\n", longest);
+
+    private ProgramEnd Send(string commands, TimeSpan longest)
     {
         var file = Parameter("config", File.Exists("/etc/redis.conf") ? "/etc/redis.conf" : "/etc/redis/redis.conf");
         var environment = (PromotableCopies.Read(file) ?? "").Split('\n', StringSplitOptions.TrimEntries)
@@ -65,7 +84,7 @@ internal sealed class RedisServer(OcfResource clone)
         var call = new ProgramCall(Parameter("client_bin", "/usr/bin/redis-cli"), "-s", socket)
         {
             Environment = environment,
-            Input = "ping\ninfo replication\ninfo persistence\ninfo keyspace\nconfig get min-slaves-to-write\n",
+            Input = commands,
         };
         return ProgramRun.Run(call, longest);
     }

@@ -1,0 +1,21 @@
+namespace ClusterPortal.Shared.Contracts;
+
+/// <summary>Something of the portal's own that will stop working unless somebody acts.</summary>
+public sealed record UpkeepItem
+{
+    internal const string Token = "token";
+    internal const string Certificate = "certificate";
+    internal const string Database = "database";
+
+    /// <summary>The warning of a known end comes so long before it.</summary>
+    internal static readonly TimeSpan Notice = TimeSpan.FromDays(14);
+
+    /// <value>token, certificate or database.</value>
+    public required string Kind { get; init; }
+
+    /// <value>The token's name, or the major version of PostgreSQL that the database could move to; empty for the certificate.</value>
+    public required string Name { get; init; }
+
+    /// <value>When it expires; null for the database.</value>
+    public DateTimeOffset? EndsAt { get; init; }
+}
