@@ -70,6 +70,8 @@ public static class RemedyGuide
         ProblemCode.ResourceImpaired => [RepairResource],
         ProblemCode.PingGroupDown => [CheckPingGroup],
         ProblemCode.HostUnready => [PrepareHost, OpenStandbyPort, RepairStandbyService],
+        ProblemCode.NotSynchronous => [MatchSynchronousSettings(Node)],
+        ProblemCode.PortalUpkeep => [ReplaceToken, RenewPortalCertificate, UpgradeDatabase],
         ProblemCode.TableRefused => [FixRefusal],
         ProblemCode.CertificateExpired => [RenewCertificate, RenewCertificateOn(Node)],
         ProblemCode.NodeUnchecked => [CheckEveryCandidate(Node)],
