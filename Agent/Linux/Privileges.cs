@@ -12,7 +12,7 @@ public sealed record Privileges(bool MayAddAddresses, bool MayAnnounce)
 {
     public static Privileges All { get; } = new(MayAddAddresses: true, MayAnnounce: true);
 
-    /// <summary>It asks the kernel, because the root of a user namespace has all capabilities and still no right to the host's network.</summary>
+    /// <summary>It asks the kernel, because root in a user namespace has all capabilities, but none for the host's network.</summary>
     internal static Privileges Probe(NetlinkClient route) => new(
         !IsDenied(() => DeleteNoLink(route)),
         !IsDenied(() => new PacketSocket("open a packet socket").Dispose()));

@@ -86,5 +86,6 @@ internal sealed record TargetCheck(ClientCheck Client, TargetScope Scope)
 
     /// <summary>A clone runs on the standby already.</summary>
     private static bool MayOpenPorts(Group group) => group.Notify?.Any(hook => hook.On == NotifyEvent.Start) == true
-        || group.Resources.Any(one => one is not (IpResource or RouteResource or DirectorResource or PrimaryResource) && !one.OnEveryMember);
+        || group.Resources.Where(one => !one.OnEveryMember)
+            .Any(one => one is not (IpResource or RouteResource or DirectorResource or PrimaryResource));
 }

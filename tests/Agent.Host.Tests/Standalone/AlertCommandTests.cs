@@ -14,7 +14,8 @@ public sealed class AlertCommandTests : IDisposable
     public void The_loss_and_the_return_of_either_node_are_each_told_once()
     {
         Pair.Form();
-        File.WriteAllText(Pair.PathOf("alert"), $"echo $CLUSTERPORTAL_NODE $CLUSTERPORTAL_EVENT: $CLUSTERPORTAL_VERDICT >>{Pair.PathOf("messages")}");
+        File.WriteAllText(Pair.PathOf("alert"),
+            $"echo $CLUSTERPORTAL_NODE $CLUSTERPORTAL_EVENT: $CLUSTERPORTAL_VERDICT >>{Pair.PathOf("messages")}");
         Pair.Command(1, $"""edit --allow none --set '/alerts/command=["sh", "{Pair.PathOf("alert")}"]'""");
 
         LoseAndReturn(host: 2, messagesBefore: 0);

@@ -3,7 +3,7 @@ using static ClusterPortal.Agent.Host.Tests.Verification.NeglectedStandby;
 
 namespace ClusterPortal.Agent.Host.Tests.Verification;
 
-/// <summary>Each fault of the standby is announced, and the announcement is true: the next failover does cost clients their service.</summary>
+/// <summary>Each fault of the standby is announced, and rightly: the next failover does cost clients their service.</summary>
 [Trait("Suite", "soak")]
 public sealed class NeglectedStandbySoakTests(ITestOutputHelper output)
 {

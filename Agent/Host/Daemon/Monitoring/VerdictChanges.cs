@@ -44,7 +44,8 @@ internal sealed class VerdictChanges
     {
         var begun = present.Except(told, StringComparer.Ordinal).ToList();
         var ended = told.Except(present, StringComparer.Ordinal).ToList();
-        _differsSince = begun.Concat(ended).ToDictionary(key => key, key => _differsSince.GetValueOrDefault(key, now), StringComparer.Ordinal);
+        _differsSince = begun.Concat(ended)
+            .ToDictionary(key => key, key => _differsSince.GetValueOrDefault(key, now), StringComparer.Ordinal);
         if (begun.Exists(HasSettled))
             return VerdictChange.Worsened;
         if (begun.Count > 0 || !ended.Exists(HasSettled))
