@@ -69,13 +69,19 @@ public static class RemedyGuide
         ProblemCode.ServersUnreachable => [ReachServers(Node)],
         ProblemCode.ResourceImpaired => [RepairResource],
         ProblemCode.PingGroupDown => [CheckPingGroup],
+        ProblemCode.TableRefused => [FixRefusal],
+        ProblemCode.ServerLost => [AwaitCheck],
+        _ => Preventive(code),
+    };
+
+    /// <summary>For what would fail only later, and for the nodes' own warnings.</summary>
+    private static Sentence?[] Preventive(string code) => code switch
+    {
         ProblemCode.HostUnready => [PrepareHost, OpenStandbyPort, RepairStandbyService],
         ProblemCode.NotSynchronous => [MatchSynchronousSettings(Node)],
         ProblemCode.PortalUpkeep => [ReplaceToken, RenewPortalCertificate, UpgradeDatabase],
-        ProblemCode.TableRefused => [FixRefusal],
         ProblemCode.CertificateExpired => [RenewCertificate, RenewCertificateOn(Node)],
         ProblemCode.NodeUnchecked => [CheckEveryCandidate(Node)],
-        ProblemCode.ServerLost => [AwaitCheck],
         _ => [WarningDescriptors.Find(code)?.Remedy],
     };
 

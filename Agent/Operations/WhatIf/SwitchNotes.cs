@@ -30,7 +30,8 @@ internal sealed class SwitchNotes(VirtualCluster cluster, ClusterTopology topolo
 
     private List<string> HeldThroughout()
     {
-        var held = cluster.Told.Where(told => told.Kind == EventKind.GroupHeld).Select(told => told.Data["group"]).ToHashSet();
+        var held = cluster.Told.Where(told => told.Kind == EventKind.GroupHeld).Select(told => told.Data["group"])
+            .ToHashSet(StringComparer.Ordinal);
         var undisturbed = topology.Groups.Where(group => held.Contains(group.Name) && !ServiceSteps(group).Any());
         return [.. undisturbed.Select(group => group.Name).Take(ProblemLimits.Most)];
     }
