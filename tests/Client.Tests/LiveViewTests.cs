@@ -55,10 +55,20 @@ public sealed class LiveViewTests : Circuit
     [Fact]
     public void An_outage_that_goes_on_does_not_show_the_downtime_of_a_finished_move()
     {
-        var split = Samples.Healthy() with { Nodes = [.. All.Select(name => Samples.Node(name, [name], name))] };
+        var halves = All.Chunk(2).SelectMany(half => half.Select(name => Samples.Node(name, half, half[0])));
+        var split = Samples.Healthy() with { Nodes = [.. halves] };
         Portal.Status = split with { Failovers = [Samples.Story() with { StartedAt = Samples.Now.AddSeconds(-1) }] };
 
         Assert.DoesNotContain("Downtime", Visit().Find(".verdict.bad .last").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_pause_of_the_whole_network_is_not_shown_as_a_move()
+    {
+        var paused = Samples.Healthy() with { Nodes = [.. All.Select(name => Samples.Node(name, [name], name))] };
+        Portal.Status = paused with { Failovers = [Samples.Story() with { StartedAt = Samples.Now.AddSeconds(-1) }] };
+
+        Assert.Empty(Visit().Find(".verdict.bad").QuerySelectorAll(".last"));
     }
 
     [Theory]
