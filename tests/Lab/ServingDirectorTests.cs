@@ -70,9 +70,10 @@ public sealed class ServingDirectorTests : IDisposable
         _agents.Start(First);
         _agents.WaitForStarts(First, 2);
         AwaitFailedChecks(First, times: 12);
+        AssertStaysOnSecond("after the restart of d1");
         StopServers();
         AwaitFailedChecks(Second, times: 12);
-        Assert.True(_agents.Events(Second, EventKind.GroupStopped).Count == 0, $"the group has left d2\n{_agents.Logs()}");
+        AssertStaysOnSecond("while no director reaches a server");
 
         Array.ForEach(Reals, StartServer);
         Route("del", director: First);
@@ -173,6 +174,9 @@ public sealed class ServingDirectorTests : IDisposable
     private void AwaitClientsServedBy(int director) => _agents.Until(
         () => _agents.TryReport(director)?.Groups is [{ State: GroupState.Started }] && IsServed(),
         $"d{director} does not serve the clients");
+
+    private void AssertStaysOnSecond(string when) =>
+        Assert.True(_agents.Events(Second, EventKind.GroupStopped).Count == 0, $"the group has left d2 {when}\n{_agents.Logs()}");
 
     private void AwaitFailedChecks(int director, int times) => _agents.Until(
         () => _agents.TryReport(director)?.Checks is [_, ..] checks && checks.All(check => check.FailuresInARow >= times),

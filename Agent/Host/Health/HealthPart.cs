@@ -52,8 +52,8 @@ internal sealed class HealthPart : IReportSource, IDisposable
         {
             Rating = resources.Rate,
             Access = resources.Obstacles,
-            Delivery = groups => privileges.AddMarks(vips.Delivery.Conditions(groups), groups)
-                .Concat(director.DeadServices(groups)).Concat(_paths.Conditions()),
+            Delivery = (topology, groups) => privileges.AddMarks(vips.Delivery.Conditions(groups), groups)
+                .Concat(director.DeadServices(groups)).Concat(_paths.Conditions(topology)),
         };
         state.Conditions.Listen(Conditions.LookNow, Conditions.LookSoon);
         Hooks = new(state.Node, state.Topology, () => Conditions.Reports, state.Events, StartedResources.FolderOf(host.Identity.AgentId));
@@ -74,7 +74,6 @@ internal sealed class HealthPart : IReportSource, IDisposable
         _pings.Follow(topology.PingGroups, topology.Quorum.PingGroup);
         _verifier?.Follow(topology);
         _ports?.Follow(topology);
-        _paths.Follow(topology);
         Unserved.Follow(topology);
     }
 
@@ -97,9 +96,9 @@ internal sealed class HealthPart : IReportSource, IDisposable
         _pings.Dispose();
         _verifier?.Dispose();
         _ports?.Dispose();
-        _paths.Dispose();
         Unserved.Dispose();
         Conditions.Dispose();
+        _paths.Dispose();
         Hooks.Dispose();
     }
 }

@@ -41,7 +41,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
     public Func<ClusterTopology, IReadOnlyList<Group>, IReadOnlyList<ConditionReport>> Access { get; init; } = (_, _) => [];
 
     /// <value>More built-in conditions: the groups whose traffic this node cannot attract or forward.</value>
-    internal Func<IReadOnlyList<Group>, IEnumerable<ConditionReport>> Delivery { get; init; } = _ => [];
+    internal Func<ClusterTopology, IReadOnlyList<Group>, IEnumerable<ConditionReport>> Delivery { get; init; } = (_, _) => [];
 
     /// <value>By the name of a promotable clone.</value>
     public Func<string, CopyRating> Rating { get; init; } = _ => new(Score: null, []);
@@ -144,7 +144,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
         _host =
         [
             .. needs.Look(_groups, LeaseClock.Now), .. PromotionScores.Of(_groups, Rating), .. Access(_topology!, _groups),
-            .. Delivery(_groups),
+            .. Delivery(_topology!, _groups),
         ];
         Publish();
     }

@@ -24,6 +24,7 @@ internal sealed class ServerPathWatch(string node, RelayClient relay, IBalancer 
     private readonly Lock _lock = new();
     private readonly ErrorGuard _guard = new("ask the other directors about their real servers", log);
     private Dictionary<string, Watched> _groups = new(StringComparer.Ordinal);
+    private ClusterTopology? _topology;
     private Worker? _worker;
 
     /// <summary>What the answers of the other directors prove about one group.</summary>
@@ -42,30 +43,15 @@ internal sealed class ServerPathWatch(string node, RelayClient relay, IBalancer 
         return new OtherDirectors(reaching.FindAll(other => answers[other].Report?.RevisionNumber == revision), allFail);
     }
 
-    public void Follow(ClusterTopology topology)
+    /// <param name="topology">
+    /// That of the other conditions. If this class got it later, a restarted director would read as ready meanwhile, and get a failback.
+    /// </param>
+    public List<ConditionReport> Conditions(ClusterTopology topology)
     {
         lock (_lock)
         {
-            var groups = new Dictionary<string, Watched>(StringComparer.Ordinal);
-            foreach (var group in topology.Groups.Where(HasOneDirectorAtATime))
-            {
-                var others = topology.Nodes.Select(one => one.Name).Where(one => Planner.IsCandidate(topology, group, one)).ToList();
-                if (!others.Remove(node) || others.Count == 0)
-                    continue;
-                var path = _groups.GetValueOrDefault(group.Name)?.Path ?? new ServerPath(group.Name);
-                groups[group.Name] = new Watched(path, others, ServerPath.HoldDown(IpvsCompiler.ServicesOf(topology, group)));
-            }
-
-            _groups = groups;
-            if (_worker is null && groups.Count > 0)
-                (_worker = new("server paths")).PostAt(LeaseClock.Now + Interval, Poll);
-        }
-    }
-
-    public List<ConditionReport> Conditions()
-    {
-        lock (_lock)
-        {
+            if (!ReferenceEquals(topology, _topology))
+                Follow(topology);
             if (_groups.Count == 0)
                 return [];
             var reach = director.Reach();
@@ -81,6 +67,24 @@ internal sealed class ServerPathWatch(string node, RelayClient relay, IBalancer 
 
     private static bool HasOneDirectorAtATime(Group group) =>
         group is { Disabled: false, OnEveryMember: false } && group.Resources.Any(resource => resource is DirectorResource);
+
+    private void Follow(ClusterTopology topology)
+    {
+        var groups = new Dictionary<string, Watched>(StringComparer.Ordinal);
+        foreach (var group in topology.Groups.Where(HasOneDirectorAtATime))
+        {
+            var others = topology.Nodes.Select(one => one.Name).Where(one => Planner.IsCandidate(topology, group, one)).ToList();
+            if (!others.Remove(node) || others.Count == 0)
+                continue;
+            var path = _groups.GetValueOrDefault(group.Name)?.Path ?? new ServerPath(group.Name);
+            groups[group.Name] = new Watched(path, others, ServerPath.HoldDown(IpvsCompiler.ServicesOf(topology, group)));
+        }
+
+        _topology = topology;
+        _groups = groups;
+        if (_worker is null && groups.Count > 0)
+            (_worker = new("server paths")).PostAt(LeaseClock.Now + Interval, Poll);
+    }
 
     private void Poll()
     {
