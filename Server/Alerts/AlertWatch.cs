@@ -187,7 +187,8 @@ public sealed partial class AlertWatch(
             return [];
         var silencing = new Silencing(ClusterView.Of(status), time.GetUtcNow());
         var isDeploying = ClusterView.Of(status) is { Reports.Count: > 0 } view && Deployment.IsFirst(view, cluster.FirstStarts);
-        var (history, isPausedNow) = (cluster.Events, NetworkSilence.IsTotal(ClusterView.Of(status)));
+        var history = cluster.Events;
+        var isPausedNow = NetworkSilence.IsTotal(ClusterView.Of(status));
         var news = events.Where(e => !AlertingEvents.IsAlertedPause(e, history))
             .Where(e => !AlertingEvents.IsSymptomOfPause(e, history, isPausedNow));
         var isStart = news.ToLookup(e => e.Kind == EventKind.GroupStarted);

@@ -61,7 +61,8 @@ public sealed partial class PortalCertificate
         if (_file is null)
             return null;
         var certificate = Current().TargetCertificate;
-        var (start, end) = (new DateTimeOffset(certificate.NotBefore), new DateTimeOffset(certificate.NotAfter));
+        var start = new DateTimeOffset(certificate.NotBefore);
+        var end = new DateTimeOffset(certificate.NotAfter);
         var left = end - _time.GetUtcNow();
         return left < UpkeepItem.Notice && left < (end - start) / 4 ? end : null;
     }

@@ -25,6 +25,20 @@ public sealed class StatusPageTests : Circuit
         Assert.Equal(downtime, figures[^1].TextContent);
     }
 
+    [Theory]
+    [InlineData(true, "– ")]
+    [InlineData(false, "– not over yet")]
+    public void A_pause_of_the_whole_network_is_not_shown_as_a_failover(bool isPaused, string figure)
+    {
+        var waiting = Samples.Story() with { Cause = OrderCause.NodeLost, To = null, Finished = false, DowntimeMs = null };
+        var status = Samples.FailedOver() with { Failovers = [waiting] };
+        var alone = Samples.Healthy().Nodes.Select(node => Samples.Node(node.Name, [node.Name], owner: null));
+
+        var figures = Show(isPaused ? status with { Nodes = [.. alone] } : status).FindAll(".figure .value");
+
+        Assert.Equal(figure, figures[^1].TextContent);
+    }
+
     [Fact]
     public void A_cluster_without_services_counts_its_nodes_and_groups_instead()
     {
