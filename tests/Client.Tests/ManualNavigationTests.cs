@@ -77,6 +77,8 @@ public sealed class ManualNavigationTests : Circuit
     [InlineData("guides/commands", "guides/pacemaker#from-pcs-crm-and-ipvsadm")]
     [InlineData("guides/git", "guides/ansible#topologies-in-git")]
     [InlineData("guides/git#secrets", "guides/ansible#secrets")]
+    [InlineData("everyday#give-read-only-access-or-delete-a-user", "security#give-read-only-access-or-delete-a-user")]
+    [InlineData("everyday#create-an-api-token-for-a-script", "security#create-an-api-token-for-a-script")]
     [InlineData("portal#a-portal-that-freezes", "dev/architecture#a-portal-that-freezes")]
     [InlineData("limits#what-has-been-tested", "limits#what-is-untested")]
     [InlineData("figures#each-packet", "figures#throughput")]
