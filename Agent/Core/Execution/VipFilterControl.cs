@@ -78,7 +78,10 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     public void Tidy(IReadOnlySet<IPAddress> stillSet)
     {
         ArgumentNullException.ThrowIfNull(stillSet);
-        var gone = _retired.Where(address => !_open.Contains(address) && !stillSet.Contains(address)).ToList();
+
+        // An addition that waits for the kernel may yet set any of them, and that address would then answer without a lease.
+        var retired = _additions > 0 ? [] : _retired;
+        var gone = retired.Where(address => !_open.Contains(address) && !stillSet.Contains(address)).ToList();
         foreach (var address in gone)
         {
             _retired.Remove(address);

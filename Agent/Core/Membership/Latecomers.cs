@@ -69,8 +69,9 @@ internal sealed class Latecomers(StepContext step, ClusterConfig cluster, PeerTa
         var heardAt = peers[node].ReceivedAt;
         foreach (var other in peers.Up)
         {
+            // The echo was timed by the other's clock, which drifts from this one throughout a long pause.
             if (peers[other].Last!.EchoOf(node, peers[node].Incarnation) is { Sequence: > 0 } echo)
-                heardAt = Instant.Max(heardAt, peers[other].ReceivedAt - echo.Held);
+                heardAt = Instant.Max(heardAt, peers[other].ReceivedAt - LeaseMath.OnAnotherClock(echo.Held));
         }
 
         return heardAt > LostAt && heardAt + (cluster.Deadtime / 2) < step.Now;

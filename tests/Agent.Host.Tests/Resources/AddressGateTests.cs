@@ -87,6 +87,20 @@ public sealed class AddressGateTests : IDisposable
     }
 
     [Fact]
+    public void An_address_that_a_revision_removes_while_it_is_being_added_stays_filtered()
+    {
+        _gate.BeginAdding();
+        _gate.Install(new ClusterTopology { Name = "lab", Nodes = [new Node { Name = "a" }] }, "a");
+        _gate.Tidy(new HashSet<IPAddress>());
+        Set(Here);
+        Assert.False(_kernel.Answers(Here));
+
+        _gate.EndAdding();
+        _gate.Tidy(new HashSet<IPAddress>());
+        Assert.True(_kernel.Answers(Here));
+    }
+
+    [Fact]
     public void Groups_that_stop_in_one_step_are_closed_at_its_end()
     {
         var other = IPAddress.Parse("10.0.0.51");
