@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 
@@ -116,6 +117,79 @@ public sealed class EventSpoolTests : IDisposable
         using var spool = EventSpool.Open(_folder.Path, Small);
         Append(spool, 1);
         Assert.Equal([1], spool.Batch(10, 100_000).Select(e => e.Sequence));
+    }
+
+    [Fact]
+    public void A_backlog_stays_out_of_memory()
+    {
+        using var spool = EventSpool.Open(_folder.Path);
+        var appended = AppendAtOnce(spool, 2_500);
+
+        GC.Collect();
+
+        Assert.InRange(appended.Count(one => one.IsAlive), 0, 200);
+        Assert.Equal(2_500, spool.PendingCount);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_portal_that_comes_late_gets_the_whole_backlog_and_what_happens_meanwhile(bool restarts)
+    {
+        using var first = EventSpool.Open(_folder.Path);
+        AppendAtOnce(first, 2_500);
+        if (restarts)
+            first.Dispose();
+        using var spool = restarts ? EventSpool.Open(_folder.Path) : first;
+
+        var received = new List<NodeEvent>();
+        while (received.Count < 2_500)
+        {
+            received.AddRange(Deliver(spool));
+            AppendAtOnce(spool, 3);
+        }
+
+        received.AddRange(Deliver(spool));
+        Assert.Equal(Enumerable.Range(1, (int)spool.LastSequence).Select(n => (long)n), received.Select(one => one.Sequence));
+        Assert.All(received, one => Assert.Equal($"größe {one.Sequence}", one.Data["group"]));
+        Assert.Equal(0, spool.PendingCount);
+    }
+
+    [Fact]
+    public void Deleted_files_are_a_gap_and_hold_up_no_later_event()
+    {
+        using var spool = EventSpool.Open(_folder.Path);
+        AppendAtOnce(spool, 1_500);
+        Array.ForEach(Directory.GetFiles(_folder.Path), File.Delete);
+
+        var received = Deliver(spool).Concat(Deliver(spool)).ToList();
+
+        Assert.Equal(EventKind.EventsLost, received[0].Kind);
+        Assert.Equal("1300", received[0].Data["count"]);
+        Assert.Equal(Enumerable.Range(1_300, 201).Select(n => (long)n), received.Select(one => one.Sequence));
+        Assert.Equal(0, spool.PendingCount);
+    }
+
+    private static IReadOnlyList<NodeEvent> Deliver(EventSpool spool)
+    {
+        var batch = spool.Batch(200, 100_000);
+        spool.Acknowledge(batch[^1].Sequence);
+        return batch;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)] // so that no variable of the caller keeps the events alive
+    private static List<WeakReference> AppendAtOnce(EventSpool spool, int count)
+    {
+        var events = Enumerable.Range((int)spool.LastSequence + 1, count).Select(sequence => new NodeEvent
+        {
+            Sequence = sequence,
+            Order = 1_000L * sequence,
+            At = DateTimeOffset.UnixEpoch,
+            Kind = EventKind.GroupStarted,
+            Data = new Dictionary<string, string>(StringComparer.Ordinal) { ["group"] = $"größe {sequence}" },
+        }).ToList();
+        spool.Append(events);
+        return events.ConvertAll(one => new WeakReference(one));
     }
 
     private static void Append(EventSpool spool, int count)

@@ -118,7 +118,9 @@ public sealed partial class PortalLink(
         Welcome(welcome);
         connected();
         Connected = true;
-        var first = await Task.WhenAny(ReportAsync(connection, pacer, lost.Token), SendEventsAsync(connection, lost.Token));
+        // A backlog of events is read from the disk. If that hangs, a lost connection must still be made again.
+        var token = lost.Token;
+        var first = await Task.WhenAny(ReportAsync(connection, pacer, token), Task.Run(() => SendEventsAsync(connection, token), token));
         await lost.CancelAsync();
         await first;
     }

@@ -37,6 +37,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
     private long _overflowed;
     private long _pending;
     private bool _ending;
+    private bool _readFails;
     private volatile bool _suspended;
 
     /// <param name="open">Called by <see cref="Open"/>: until then another process may write there.</param>
@@ -120,7 +121,9 @@ public sealed partial class EventLog : IEventSink, IDisposable
         }
     }
 
-    /// <summary>Events on disk that the portal has not stored; none while the disk hangs.</summary>
+    /// <summary>
+    /// Events on disk that the portal has not stored; none while the disk refuses, or hangs in another call. Reading a backlog may hang.
+    /// </summary>
     public IReadOnlyList<NodeEvent> Batch(int count, int bytes)
     {
         if (!_spoolLock.TryEnter(DiskPatience))
@@ -129,7 +132,16 @@ public sealed partial class EventLog : IEventSink, IDisposable
         {
             _spool?.Acknowledge(Volatile.Read(ref _acknowledged));
             Volatile.Write(ref _pending, _spool?.PendingCount ?? 0);
-            return _spool?.Batch(count, bytes) ?? [];
+            var batch = _spool?.Batch(count, bytes) ?? [];
+            _readFails = false;
+            return batch;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            if (!_readFails)
+                LogReadFails(e.Message);
+            _readFails = true;
+            return [];
         }
         finally
         {
@@ -152,11 +164,11 @@ public sealed partial class EventLog : IEventSink, IDisposable
             Monitor.Pulse(_queue);
         }
 
-        // A disk that hangs keeps the thread, and with it the spool.
-        if (!_thread.IsAlive || !_thread.Join(TimeSpan.FromSeconds(2)))
+        // A disk that hangs keeps the thread or a reader, and with it the spool.
+        if (!_thread.IsAlive || !_thread.Join(TimeSpan.FromSeconds(2)) || !_spoolLock.TryEnter(DiskPatience))
             return;
-        lock (_spoolLock)
-            _spool?.Dispose();
+        _spool?.Dispose();
+        _spoolLock.Exit();
         _durable.Dispose();
     }
 
@@ -258,4 +270,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
 
     [LoggerMessage(LogLevel.Error, "Events cannot be written: {Reason} They are kept in memory, at most 5,000. Free some space on the disk of the state directory.")]
     private partial void LogDiskRefuses(string reason);
+
+    [LoggerMessage(LogLevel.Error, "Events cannot be read for the portal: {Reason} Retrying. If that file is damaged, delete it.")]
+    private partial void LogReadFails(string reason);
 }

@@ -20,13 +20,15 @@ public sealed class EventSpool : IDisposable
 {
     private const string Suffix = ".jsonl";
 
+    /// <summary>Events that also stay in memory, so that a portal which keeps up needs no read from the disk.</summary>
+    private const int MostRecent = 200;
+
     private readonly string _folder;
     private readonly SpoolLimits _limits;
     private readonly List<Segment> _segments = [];
-    private readonly Queue<NodeEvent> _pending = new();
+    private readonly Queue<NodeEvent> _recent = new();
     private FileStream? _writing;
     private long _acknowledged;
-    private long _lost;
 
     private EventSpool(string folder, SpoolLimits limits)
     {
@@ -37,7 +39,7 @@ public sealed class EventSpool : IDisposable
     /// <summary>The highest sequence ever given.</summary>
     public long LastSequence { get; private set; }
 
-    public int PendingCount => _pending.Count;
+    public int PendingCount => _segments.Sum(segment => (int)Math.Clamp(segment.Last - _acknowledged, 0, segment.Events));
 
     private string AcknowledgedFile => Path.Combine(_folder, "acknowledged");
 
@@ -91,18 +93,21 @@ public sealed class EventSpool : IDisposable
 
         _segments[^1].Events += events.Count;
         _segments[^1].Bytes = _writing.Length;
-        events.ForEach(_pending.Enqueue);
         LastSequence = events[^1].Sequence;
+        _segments[^1].Last = LastSequence;
+        events.ForEach(_recent.Enqueue);
+        ForgetRecent(upTo: LastSequence - MostRecent);
     }
 
     /// <summary>The oldest that the portal has not stored, at most so many and so many bytes; at least one when there is one.</summary>
+    /// <exception cref="IOException">The disk refuses.</exception>
     public IReadOnlyList<NodeEvent> Batch(int count, int bytes)
     {
-        var batch = new List<NodeEvent>(Math.Min(count, _pending.Count + 1));
-        if (_lost > 0 && _pending.TryPeek(out var first))
-            batch.Add(Gap(first));
-        foreach (var one in _pending)
+        var batch = new List<NodeEvent>();
+        foreach (var one in OnlyOnDisk().Concat(_recent))
         {
+            if (batch.Count == 0 && one.Sequence > _acknowledged + 1)
+                batch.Add(Gap(one));
             bytes -= Size(one);
             if (batch.Count >= count || (bytes < 0 && batch.Count > 0))
                 break;
@@ -118,14 +123,7 @@ public sealed class EventSpool : IDisposable
         if (sequence <= _acknowledged)
             return;
         _acknowledged = sequence;
-        while (_pending.TryPeek(out var first) && first.Sequence <= sequence)
-        {
-            _pending.Dequeue();
-            _lost = 0;
-        }
-
-        if (!_pending.TryPeek(out var next) || next.Sequence - 1 <= sequence)
-            _lost = 0;
+        ForgetRecent(upTo: sequence);
 
         // A portal that knows more than this disk does: go on above it.
         LastSequence = Math.Max(LastSequence, sequence);
@@ -144,6 +142,46 @@ public sealed class EventSpool : IDisposable
             ? JsonSerializer.SerializeToUtf8Bytes(keyed, ContractJson.Default.IReadOnlyDictionaryStringKeyedMessage).Length
             : 0);
 
+    /// <summary>The events that the portal has not stored and that are older than the recent ones, the oldest first.</summary>
+    private IEnumerable<NodeEvent> OnlyOnDisk()
+    {
+        var newest = _recent.TryPeek(out var recent) ? recent.Sequence - 1 : LastSequence;
+        var given = _acknowledged;
+        foreach (var segment in _segments)
+        {
+            // A line beyond the segment's last event was torn, and its number was given again.
+            var last = Math.Min(segment.Last, newest);
+            if (last <= given)
+                continue;
+            foreach (var line in LinesOf(segment))
+            {
+                if (Parse(System.Text.Encoding.UTF8.GetBytes(line)) is not { } one || one.Sequence <= given || one.Sequence > last)
+                    continue;
+                given = one.Sequence;
+                yield return one;
+            }
+        }
+    }
+
+    /// <summary>A file that somebody has deleted is a gap, and must not hold up the later events.</summary>
+    private static IEnumerable<string> LinesOf(Segment segment)
+    {
+        try
+        {
+            return File.ReadLines(segment.Path);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private void ForgetRecent(long upTo)
+    {
+        while (_recent.TryPeek(out var first) && first.Sequence <= upTo)
+            _recent.Dequeue();
+    }
+
     private NodeEvent Gap(NodeEvent first) => new()
     {
         Sequence = first.Sequence - 1,
@@ -151,7 +189,10 @@ public sealed class EventSpool : IDisposable
         At = first.At,
         Kind = EventKind.EventsLost,
         Severity = EventSeverity.Warning,
-        Data = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["count"] = _lost.ToString(CultureInfo.InvariantCulture) },
+        Data = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["count"] = (first.Sequence - 1 - _acknowledged).ToString(CultureInfo.InvariantCulture),
+        },
     };
 
     private void DropStored()
@@ -165,15 +206,9 @@ public sealed class EventSpool : IDisposable
 
     private void DropOldest()
     {
-        while (_segments.Count > 1 && (_pending.Count > _limits.Events || _segments.Sum(s => s.Bytes) > _limits.Bytes))
+        while (_segments.Count > 1 && (PendingCount > _limits.Events || _segments.Sum(s => s.Bytes) > _limits.Bytes))
         {
-            var end = _segments[1].First;
-            while (_pending.TryPeek(out var first) && first.Sequence < end)
-            {
-                _pending.Dequeue();
-                _lost++;
-            }
-
+            ForgetRecent(upTo: _segments[1].First - 1);
             DeleteFirstSegment();
         }
     }
@@ -215,8 +250,6 @@ public sealed class EventSpool : IDisposable
             LoadSegment(segment);
         }
 
-        if (_pending.TryPeek(out var oldest))
-            _lost = Math.Max(0, oldest.Sequence - _acknowledged - 1);
         LastSequence = Math.Max(LastSequence, _segments.Count == 0 ? 0 : _segments[^1].First - 1);
     }
 
@@ -231,7 +264,7 @@ public sealed class EventSpool : IDisposable
                 continue;
             segment.Events++;
             LastSequence = one.Sequence;
-            _pending.Enqueue(one);
+            segment.Last = one.Sequence;
         }
     }
 
@@ -252,6 +285,9 @@ public sealed class EventSpool : IDisposable
         public string Path { get; } = path;
 
         public long First { get; } = first;
+
+        /// <value>The sequence of its newest event; 0 if it has none.</value>
+        public long Last { get; set; }
 
         public int Events { get; set; }
 
