@@ -40,6 +40,17 @@ public sealed class PortTrialTests
     }
 
     [Fact]
+    public void An_owner_that_has_failed_is_no_yardstick_until_the_standby_has_been_tested_again()
+    {
+        var trial = new PortTrial(Checks($"resources: [{Vip}], {Page}").Single(), "a", isOfStandby: false);
+
+        Assert.NotNull(After(trial, Pass, 0));
+        Assert.Null(After(trial, Dropped, 20, 40, 60));
+        Assert.Null(After(trial, Pass, 80));
+        Assert.Equal(new PortTest("web", "a", 80), After(trial, Pass, 100));
+    }
+
+    [Fact]
     public void A_director_that_refuses_the_connection_has_an_open_firewall()
     {
         var trial = Standby($"resources: [{Vip}, {Table}]");

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Verification;
@@ -6,11 +7,22 @@ namespace ClusterPortal.Agent.Host.Tests.Verification;
 /// <param name="slack">Added to every limit, for a machine that runs other tests too.</param>
 internal sealed class TruthJudge(TruthCluster cluster, double slack) : IDisposable
 {
+    public const string FalseWarning = "a warning that the next failover would fail";
+
+    /// <summary>A standby's port is tested within 20 s, and must then fail for 30 s. Each test may wait for its timeout.</summary>
+    private const double StandbyVerdict = 65;
+
+    /// <summary>The owner repeats a failing test of a standby after 5 s.</summary>
+    private const double StandbyRetest = 8;
+
     /// <summary>An outage is over when every request has been answered for this long.</summary>
     private const double Quiet = 2;
 
     private readonly TruthClient _client =
         new(cluster.Network.Host(cluster.Network.Client), cluster.Vip, cluster.ClientAddresses, patience: 1.5 + slack);
+
+    /// <value>A harmless change is watched until the slow tests of the standbys have judged both it and its end.</value>
+    public bool AwaitsStandbyTests { get; init; }
 
     private HealthCheck? Check => cluster.Topology.Groups[0].ClientCheck;
 
@@ -48,12 +60,15 @@ internal sealed class TruthJudge(TruthCluster cluster, double slack) : IDisposab
         var before = _client.Now;
         var undo = draw.Begin(cluster);
         var began = _client.Now;
-        var held = Watch(_ => _client.KnownUntil - began > draw.LeadSeconds + Math.Max(ClaimLimit, AlarmLimit) + 3);
+        var isLong = AwaitsStandbyTests && draw.SeenBy is null;
+        var hold = isLong ? StandbyVerdict : Math.Max(ClaimLimit, AlarmLimit) + 3;
+        var calm = isLong ? StandbyRetest : Quiet;
+        var held = Watch(_ => _client.KnownUntil - began > draw.LeadSeconds + hold);
         var endedByMove = _client.AnsweredFor(began) > Quiet && held[^1].Holders.Contains(cluster.Standby);
         undo();
         var undone = _client.Now;
         var after = Watch(last =>
-            _client.AnsweredFor(undone) > (last.IsCritical ? AllClearLimit + Quiet : Quiet) || last.At - undone > 60);
+            _client.AnsweredFor(undone) > (last.IsCritical ? AllClearLimit + Quiet : calm) || last.At - undone > 60);
         var failed = _client.FailuresSince(before);
         var score = new TruthScore(cluster.Site, draw) { FailedRequests = failed.Count };
         List<Reading> all = [.. held, .. after];
@@ -62,6 +77,7 @@ internal sealed class TruthJudge(TruthCluster cluster, double slack) : IDisposab
         if (draw.SeenBy is not { } sight)
         {
             Forbid(score, "critical", all.Where(one => one.IsCritical));
+            Forbid(score, FalseWarning, all.Where(one => one.DoubtsFailover));
             Forbid(score, "the VIP moved", all.Where(one => !one.Holders.SequenceEqual([cluster.Owner])));
             Forbid(score, "it cost requests", failed.Select(at => all.Find(one => one.At >= at) ?? all[^1]));
             return score;
@@ -120,6 +136,12 @@ internal sealed class TruthJudge(TruthCluster cluster, double slack) : IDisposab
 
     private sealed record Reading(double At, string Status, double AnsweredAt, int[] Holders)
     {
+        /// <summary>The last is a check that passes on the owner and never at the VIP, whose code other warnings have too.</summary>
+        private static readonly string[] Doubts =
+            [ProblemCode.HostUnready, ProblemCode.CertificateExpired, ProblemCode.NodeUnchecked, "has never passed on"];
+
+        public bool DoubtsFailover => Doubts.Any(words => Status.Contains(words, StringComparison.Ordinal));
+
         public bool IsCritical => Status.Contains("critical:", StringComparison.Ordinal);
 
         public bool HasProblem => IsCritical || Status.Contains("warning:", StringComparison.Ordinal);

@@ -29,7 +29,7 @@ public sealed class TruthTests(ITestOutputHelper output)
             : ShortRun.Select(one => (Site: TruthSite.All.Single(site => site.Name == one.Site), Draw: TruthFaults.All(Pick)
                 .Concat(TruthHarmlessChanges.All(Pick)).Single(draw => draw.Name.StartsWith(one.Draw, StringComparison.Ordinal))));
         var bySite = await Task.WhenAll(plan.GroupBy(one => one.Site, one => one.Draw).Select(draws => Task.Factory.StartNew(
-            () => Play(draws.Key, new(draws), slack: count > 0 ? 0 : 3),
+            () => Play(draws.Key, new(draws), isShortRun: count == 0),
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
 
         var scores = bySite.SelectMany(some => some).OrderBy(one => one.Site.Name, StringComparer.Ordinal).ToList();
@@ -66,7 +66,7 @@ public sealed class TruthTests(ITestOutputHelper output)
     }
 
     /// <summary>A site that does not recover fails its draw and is built again, so that it does not spoil the next ones.</summary>
-    private List<TruthScore> Play(TruthSite site, Queue<TruthDraw> draws, double slack)
+    private List<TruthScore> Play(TruthSite site, Queue<TruthDraw> draws, bool isShortRun)
     {
         var scores = new List<TruthScore>();
         while (draws.Count > 0)
@@ -74,7 +74,7 @@ public sealed class TruthTests(ITestOutputHelper output)
             try
             {
                 using var cluster = new TruthCluster(site);
-                using var judge = new TruthJudge(cluster, slack);
+                using var judge = new TruthJudge(cluster, slack: isShortRun ? 3 : 0) { AwaitsStandbyTests = !isShortRun };
                 if (!judge.Settles(patience: 90))
                     throw new TimeoutException($"The new site is not healthy and served.\n{cluster.Status()}\n{cluster.Logs()}");
                 for (var isCalm = true; isCalm && draws.Count > 0;)

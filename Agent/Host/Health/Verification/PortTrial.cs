@@ -18,6 +18,7 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
     private Instant _testedAt = Instant.Past;
     private Instant _failsSince = Instant.Never;
     private CheckOutcome _last;
+    private bool _hasJustRecovered;
 
     /// <value>Names the port in the state directory.</value>
     public string Key { get; } = $"{check.Group} {node} {check.Port}";
@@ -45,6 +46,7 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
         var passes = outcome.Ok || (!needsListener && outcome.Failure == TestFailure.Refused);
         _testedAt = began;
         _last = outcome;
+        _hasJustRecovered = passes && _failsSince != Instant.Never;
         _failsSince = passes ? Instant.Never : Instant.Min(_failsSince, began);
     }
 
@@ -53,8 +55,10 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
     public PortTest? Result(bool wasOpen)
     {
         var test = new PortTest(check.Group, node, check.Port);
+
+        // A port that opens on all nodes at once may be seen open on the owner first, which must not put the blame on the standby.
         if (Passes)
-            return test;
+            return _hasJustRecovered && !isOfStandby ? null : test;
         var hasLasted = _failsSince != Instant.Never && _testedAt - _failsSince >= Interval + Margin;
         if (!isOfStandby || !hasLasted || (MayOpenLater && !wasOpen))
             return null;
