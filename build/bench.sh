@@ -32,6 +32,7 @@ usage: ./portal bench VERB
   real-server [RUNS]
                    count failed requests after a real server loses power, beside keepalived, in the lab
   memory [MINUTES] watch the agent's memory under 100 HTTPS checks a second (default: 60 minutes)
+  moves [COUNT]    watch the agent's memory over planned moves, with and without a portal, beside keepalived (default: 3,000)
   up               time the phases of "up" in a fresh clone with an empty NuGet cache
   scale [ROW]      measure plan, apply, status and the Status page at a usual size and at ten times that
   import           measure the import and export of 5,000 services
@@ -46,7 +47,7 @@ bench() {
   case ${1:-help} in
     help | -h | --help) bench_usage ;;
     all | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      reliability | active-active | packets | throughput | import | dashboard | portal | memory | up | scale | ocf | pauses)
+      reliability | active-active | packets | throughput | import | dashboard | portal | memory | moves | up | scale | ocf | pauses)
       if [[ $1 =~ ^(routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
     *) bench_usage >&2; fail "There is no verb \"bench $1\"." ;;
@@ -262,6 +263,15 @@ bench_memory() { # MINUTES
   prepare_bench
   install_packages "nginx|answers the checks|have nginx"
   dotnet "$benchmarks" memory "${1:-60}"
+}
+
+bench_moves() { # COUNT
+  [[ ${1:-3000} =~ ^[1-9][0-9]{1,5}$ ]] || fail "\"$1\" is not a valid number of moves: 10 to 999999."
+  prepare_bench
+  install_packages "haproxy|the service of the pair|have haproxy" "postgresql|the portal's own database|has_postgresql"
+  step "Building the portal"
+  publish Server/Server.csproj server
+  dotnet "$benchmarks" moves "${1:-3000}" "$server_program"
 }
 
 # Failed requests after a real server's node loses power, with real agents and then with keepalived.

@@ -47,6 +47,8 @@ switch (args)
     case ["memory", var minutes]:
         MemoryBenchmark.Run(int.Parse(minutes, CultureInfo.InvariantCulture));
         return 0;
+    case ["moves", var moves, var program]:
+        return await GrowthBenchmark.RunAsync(int.Parse(moves, CultureInfo.InvariantCulture), program);
     case ["import"]:
         ImportBenchmark.Run();
         return 0;

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Benchmarks.Reliability;
 
 namespace ClusterPortal.Benchmarks.Failover;
@@ -8,7 +9,8 @@ internal sealed class DefaultPair : IDisposable
     private readonly KeepalivedPair? _keepalived;
 
     /// <param name="standby">The copy of the program that the second host runs; null: the original.</param>
-    public DefaultPair(bool isOurs, ColdProgram? standby = null)
+    /// <param name="advert">keepalived's interval in seconds.</param>
+    public DefaultPair(bool isOurs, ColdProgram? standby = null, string advert = "1")
     {
         if (standby is not null)
             Cluster.Wrapper = host => host == 2 ? standby.Wrapper : [];
@@ -18,7 +20,7 @@ internal sealed class DefaultPair : IDisposable
             if (isOurs)
                 StartAgents();
             else
-                _keepalived = new KeepalivedPair(Cluster, [AgentCluster.Vip]);
+                _keepalived = new KeepalivedPair(Cluster, [AgentCluster.Vip], advert);
             Cluster.Until(() => Probe.Reaches(1, TimeSpan.FromMilliseconds(200)), "the first node does not serve");
         }
         catch
@@ -33,6 +35,16 @@ internal sealed class DefaultPair : IDisposable
     public VipProbe Probe { get; }
 
     public int[] ProcessesOf(int host) => _keepalived?.ProcessesOf(host) ?? [Cluster[host].Id];
+
+    /// <summary>A planned move. It returns when the client reaches that host.</summary>
+    public void MoveTo(int host)
+    {
+        if (_keepalived is null)
+            Cluster.Order(1, new ControlRequest("move", Group: "vip", Target: $"lb{host}"));
+        else
+            _keepalived.Prefer(host);
+        Cluster.Until(() => Probe.Reaches(host, TimeSpan.FromMilliseconds(5)), $"the VIP does not move to host {host}");
+    }
 
     public void Dispose()
     {

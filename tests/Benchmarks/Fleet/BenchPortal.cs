@@ -15,6 +15,9 @@ internal sealed class BenchPortal(string program, BenchDatabase database, string
 
     public Uri Url { get; } = FreeUrl();
 
+    /// <value>More words for its command line.</value>
+    public IReadOnlyList<string> Options { get; init; } = [];
+
     public string Token { get; private set; } = "";
 
     public double CpuMs => _process!.TotalProcessorTime.TotalMilliseconds;
@@ -37,7 +40,7 @@ internal sealed class BenchPortal(string program, BenchDatabase database, string
         string[] command =
         [
             .. launcher, program, "--urls", Url.ToString(), "--ConnectionStrings:Portal", database.ConnectionString,
-            "--SealingKey", Path.Combine(folder, "sealing.key"), .. bootstrap,
+            "--SealingKey", Path.Combine(folder, "sealing.key"), .. bootstrap, .. Options,
         ];
         var start = new ProcessStartInfo(command[0], command[1..]) { UseShellExecute = false, RedirectStandardOutput = true };
         _process = Process.Start(start)!;
