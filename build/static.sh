@@ -30,6 +30,8 @@ check_migrations() {
 check_lab_types() {
   MYPYPATH=build/guides mypy --check-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
     build/guides/{arm64,fence_machines,kinds,numbered,qemu,rocky}.py build/ledger/{draws,mistakes,servers}.py
+  MYPYPATH=build/guides mypy --check-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
+    build/neglect/{run,*.py}
 }
 
 # Debian has no actionlint.

@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -23,6 +24,8 @@ public static class ReadinessInputs
             hash.Add(last);
         foreach (var single in SingleRouters.Of(status, topology))
             hash.Add(single);
+        foreach (var (_, test) in StandbyRules.FailedTests(ClusterView.Of(status)))
+            hash.Add((test.Group, test.Node, test.Port, test.Failure));
         return hash.ToHashCode();
     }
 

@@ -33,6 +33,9 @@ public static class PreflightCheck
     /// <summary>Nodes with a DRBD clone: its fencing policy, handler and protocol protect acknowledged writes.</summary>
     public const string Drbd = "drbd";
 
+    /// <summary>Only if it fails: a PostgreSQL copy has no setting or certificate that would turn clients away.</summary>
+    public const string Database = "database";
+
     /// <summary>No predecessor runs beside the agent.</summary>
     public const string Daemons = "daemons";
 

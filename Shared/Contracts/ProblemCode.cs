@@ -79,6 +79,7 @@ public static class ProblemCode
 
     /// <summary>
     /// A check of its host (<c>item</c>) has failed: a program is not installed, DRBD is set up unsafely, or systemd holds the watchdog.
+    /// Or a PostgreSQL copy is set to read-only, or its certificate ends within two weeks.
     /// Or it is a standby, and <see href="served.md#standbys">a port that clients use</see> fails a test that the owner passes.
     /// </summary>
     /// <manual severity="warning" subject="node" details="resources.md"/>

@@ -69,7 +69,7 @@ public static class RiskReason
     /// <summary>The failover would wait for a lease from a longer deadtime.</summary>
     public const string LongLease = "long-lease";
 
-    /// <summary>Traffic could not reach the successor.</summary>
+    /// <summary>Traffic could not reach the successor, or its port <see href="served.md#standbys">fails a test</see>.</summary>
     public const string DeliveryFailed = "delivery-failed";
 
     /// <summary>All announcements go through one router.</summary>

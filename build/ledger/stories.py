@@ -1,5 +1,6 @@
 """Fixed sequences of faults. Each gets the primary and the two standbys of a healthy cluster."""
 import contextlib
+import re
 import time
 from collections.abc import Iterator
 
@@ -170,6 +171,17 @@ def setting_is_mistyped(admin: Administrator, *nodes: str) -> None:
             stack.enter_context(mistyped_setting(admin, node))
         admin.sees("monitor fails.*work_men")
         admin.await_writes(100)
+        if len(re.findall(r"^problem +warning", status := admin.status(), re.M)) != 1:
+            raise Failure(f"One mistake must give one warning:\n{status}")
+
+
+def primary_alone_becomes_asynchronous(admin: Administrator, primary: str, *_: str) -> None:
+    warning = rf"db on {primary} commits without a standby.*\[not-synchronous\]"
+    with no_server_stops(admin):
+        with admin.correcting([primary], sql("alter system reset synchronous_standby_names", "select pg_reload_conf()")):
+            admin.must(primary, sql("alter system set synchronous_standby_names = ''", "select pg_reload_conf()"))
+            admin.sees(warning)
+        admin.until("the warning ends", lambda: admin.shows("verdict +Healthy"))
 
 
 def connections_run_out(admin: Administrator, primary: str, *_: str) -> None:
@@ -236,5 +248,6 @@ STORIES = {
     "redis": [*COMMON, redis_cannot_save],
     "postgresql": [*COMMON, crash_during_a_query, disk_fills_up, last_standby_leaves, primary_diverges,
                    old_image_of_the_primary_is_restored, rebuild_is_refused, setting_is_mistyped, connections_run_out,
-                   limit_is_raised_on_the_primary_alone, standby_is_promoted_by_mistake, archive_hangs_during_a_move],
+                   limit_is_raised_on_the_primary_alone, standby_is_promoted_by_mistake, archive_hangs_during_a_move,
+                   primary_alone_becomes_asynchronous],
 }

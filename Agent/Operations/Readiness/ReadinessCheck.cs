@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Readiness;
@@ -137,6 +138,9 @@ public sealed class ReadinessCheck
             .Where(one => view.ReportOf(one.Successor)?.DeliveryFault(one.Group) is not null)
             .GroupBy(one => one.Successor, one => one.Group, StringComparer.Ordinal)
             .Select(alike => ReadinessRisks.OfDelivery(node, [.. alike], alike.Key)));
+        _risks.AddRange(StandbyRules.FailedTests(view)
+            .Where(failed => failed.Owner == node && outcome.After[failed.Test.Group].Contains(failed.Test.Node, StringComparer.Ordinal))
+            .Select(failed => ReadinessRisks.OfStandbyPort(node, failed.Test)));
         List<string> stalled = [.. _groups.Where(g => outcome.After.Contains(g.Name) && g.Resources.OfType<PrimaryResource>()
             .Any(role => Commits.WouldStop(view, role.Of, other => other != node) is not null)).Select(g => g.Name)];
         if (stalled.Count > 0)

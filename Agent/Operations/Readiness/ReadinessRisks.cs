@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Status.Diagnosis;
 
 namespace ClusterPortal.Agent.Operations.Readiness;
 
@@ -40,6 +41,12 @@ internal static class ReadinessRisks
         ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, RiskReason.DeliveryFailed,
         Sentence.Text($"If node {node} fails, {Names(groups)} would run on {successor}, which its traffic cannot reach."),
         Sentence.Text(RiskRemedies.DeliveryFailed(successor)));
+
+    public static ReadinessRisk OfStandbyPort(string node, PortTest test) => new(
+        ReadinessRisk.Node, node, ReadinessRisk.Outage, [test.Group], RiskReason.DeliveryFailed,
+        Sentence.Text(
+            $"If node {node} fails, {test.Group} would run on {test.Node}, whose port {Finding.Number(test.Port)} fails its test."),
+        Sentence.Text(StandbyRules.RemedyOf(test)));
 
     public static ReadinessRisk OfLongLease(string node, IReadOnlyList<string> groups) => new(
         ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, RiskReason.LongLease,

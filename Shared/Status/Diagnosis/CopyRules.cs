@@ -28,6 +28,24 @@ internal static class CopyRules
         && group.Declared.Resources.Select(CloneOf).OfType<string>()
             .Any(clone => Array.Exists(Codes, code => WarningDescriptors.Names(report.Warnings, code, clone)));
 
+    /// <summary>What is said of a role on this node only repeats why its copy is impaired.</summary>
+    public static bool RepeatsImpairment(NodeReport report, GroupView group, string resource, string? detail) =>
+        group.Declared.Resources.FirstOrDefault(r => r.Name == resource) is PrimaryResource role
+        && report.Resources.Any(copy => copy.Resource == role.Of && copy.Impaired == true && copy.Detail == detail);
+
+    /// <summary>The node cannot promote its copy, and the problem of that copy says why.</summary>
+    public static bool HasImpairedCopy(NodeReport? report, GroupView group) => report is not null && report.Conditions
+        .Any(found => found.Group == group.Name && found.RulesOut && RepeatsImpairment(report, group, found.Name, found.Detail));
+
+    /// <summary>A node does not know why its copy lacks a score, so its own words would suggest a fault. Null: they stand.</summary>
+    public static Sentence? WordsOfJoining(ClusterView view, NodeReport report, GroupView group, ConditionReport condition)
+    {
+        if (KeyedText.Of(condition.Detail)?.Key != "promotion.no-score" || !IsJoining(view, report, group, condition.Name))
+            return null;
+        var clone = CloneOf(group.Declared.Resources.First(r => r.Name == condition.Name));
+        return $"{clone} is starting, and can take over once the primary has rated it";
+    }
+
     /// <summary>Settings do not replicate, so the standbys still show what was meant after somebody has changed the primary.</summary>
     public static IEnumerable<Finding> AsynchronousPrimaries(ClusterView view)
     {

@@ -26,7 +26,7 @@ internal static class GroupRules
                 :
                 [
                     .. Conditions(view, group, failing[group.Name]), .. Failed(view, group, deciding), .. Unfinished(view, group),
-                    .. Impaired(group, impaired[group.Name]), .. Undelivered(view, group, undelivered[group.Name]),
+                    .. Impaired(view, group, impaired[group.Name]), .. Undelivered(view, group, undelivered[group.Name]),
                 ];
             var outage = OutageRules.Of(view, group, faults);
             Finding?[] others = group.IsWanted && !group.Enabled.IsActiveActive()
@@ -54,12 +54,15 @@ internal static class GroupRules
         from alike in failing.Where(found => !@group.AwaitsElection(found.Report.Node, found.Condition.Name))
             .Where(found => !CopyRules.Explains(view, found.Report, @group, found.Condition.Name))
             .Where(found => !CopyRules.IsRoleOfStoppedCopy(view, found.Report, @group, found.Condition.Name))
+            .Where(found => !CopyRules.RepeatsImpairment(found.Report, @group, found.Condition.Name, found.Condition.Detail))
             .GroupBy(found => found.Condition.Name, StringComparer.Ordinal)
         let nodes = alike.Select(f => f.Report.Node).ToList()
         let hasYielded = alike.Any(f => f.Condition.Kind == ConditionReport.ServedKind)
+        let reasons = alike.Select(f =>
+            (f.Report.Node, CopyRules.WordsOfJoining(view, f.Report, @group, f.Condition) ?? Said(f.Condition.Detail)))
         where !@group.FollowsLeader(alike.Key) || @group.Owners.All(nodes.Contains)
         select new Finding(ProblemCode.ConditionFailed, Warning, SubjectKind.Condition, @group.Name + "/" + alike.Key,
-            ByReason(alike.Select(f => (f.Report.Node, Said(f.Condition.Detail))), (some, detail) => hasYielded
+            ByReason(reasons, (some, detail) => hasYielded
                 ? (Sentence)$"{@group.Name} was not served on {some}, which is now its last resort: {detail}"
                 : detail is null ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {some}."
                 : $"Condition {alike.Key} of {@group.Name} fails on {some}: {detail}"),
@@ -175,8 +178,11 @@ internal static class GroupRules
             ],
         };
 
-    private static IEnumerable<Finding> Impaired(GroupView group, IEnumerable<(string Node, ResourceReport Report)> impaired) =>
-        from alike in impaired.GroupBy(found => found.Report.Resource, StringComparer.Ordinal)
+    private static IEnumerable<Finding> Impaired(
+        ClusterView view, GroupView group, IEnumerable<(string Node, ResourceReport Report)> impaired) =>
+        from alike in impaired
+            .Where(found => !CopyRules.RepeatsImpairment(view.ReportOf(found.Node)!, @group, found.Report.Resource, found.Report.Detail))
+            .GroupBy(found => found.Report.Resource, StringComparer.Ordinal)
         let nodes = alike.Select(found => found.Node).ToList()
         let detail = KeyedText.OrLegacy(alike.First().Report.Detail)
         select new Finding(ProblemCode.ResourceImpaired, Warning, SubjectKind.Group, @group.Name,
@@ -226,7 +232,8 @@ internal static class GroupRules
         if (group is not { EligibleNodes: 1, Owners.Count: > 0 }
             || group.Unfit.ToList() is not [_, ..] unfit
             || unfit.Exists(candidate => LastResorts.WouldBeTried(view, group, candidate))
-            || unfit.TrueForAll(candidate => CopyRules.WarnsOfCopy(view.ReportOf(candidate.Node), group)))
+            || unfit.Select(candidate => view.ReportOf(candidate.Node))
+                .All(report => CopyRules.WarnsOfCopy(report, group) || CopyRules.HasImpairedCopy(report, group)))
             return null;
         var nodes = unfit.ConvertAll(c => c.Node);
         return new(ProblemCode.NoStandby, Warning, SubjectKind.Group, group.Name,

@@ -9,11 +9,20 @@ internal static class StandbyRules
     /// <summary>A service that has just returned fails its port's test until the owner repeats that.</summary>
     private static readonly TimeSpan Retested = TimeSpan.FromSeconds(10);
 
-    public static IEnumerable<Finding> Of(ClusterView view) =>
+    public static IEnumerable<Finding> Of(ClusterView view) => FailedTests(view).Select(failed => Describe(failed.Owner, failed.Test));
+
+    public static IEnumerable<(string Owner, PortTest Test)> FailedTests(ClusterView view) =>
         from owner in view.Reports
         from test in owner.PortTests ?? []
         where test.Failure is not null && owner.Runs(test.Group) && IsRelied(view, test) && OwnerPasses(view, owner.Node, test)
-        select Describe(owner.Node, test);
+        select (owner.Node, test);
+
+    public static Sentence RemedyOf(PortTest test) => test switch
+    {
+        { MayOpenLater: true } => ProblemRemedies.OpenStandbyPortOrCleanUp,
+        { Failure: TestFailure.Unreachable } => ProblemRemedies.OpenStandbyPort,
+        _ => ProblemRemedies.RepairStandbyService,
+    };
 
     /// <summary>A node that is ruled out has a problem of its own.</summary>
     private static bool IsRelied(ClusterView view, PortTest test)
@@ -32,10 +41,7 @@ internal static class StandbyRules
         var port = Finding.Number(test.Port);
         Sentence message = $"{test.Group} would not be served on the standby {test.Node}: its port {port} fails a test that {owner} "
             + $"passes ({Sentence.Reported(test.Detail)}).";
-        var remedy = test.Failure == TestFailure.Unreachable ? ProblemRemedies.OpenStandbyPort : ProblemRemedies.RepairStandbyService;
-        if (test.MayOpenLater == true)
-            remedy = ProblemRemedies.OpenStandbyPortOrCleanUp;
-        return new Finding(ProblemCode.HostUnready, ProblemSeverity.Warning, SubjectKind.Node, test.Node, message, remedy)
+        return new Finding(ProblemCode.HostUnready, ProblemSeverity.Warning, SubjectKind.Node, test.Node, message, RemedyOf(test))
         {
             Item = $"{test.Group}:{port}",
             Data = [("group", test.Group)],

@@ -89,6 +89,47 @@ public sealed class CopyProblemTests
         Assert.Contains("accept-copy db", RemedyOf(view, NodeWarning.CopyNeedsRebuild), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, "db is starting")]
+    [InlineData(false, "db has no promotion score")]
+    public void A_copy_that_awaits_its_first_score_is_said_to_start(bool replicates, string words)
+    {
+        var clone = "db";
+        var detail = Sentence.Text($"{clone} has no promotion score: it is stopped here, or its data is not up to date");
+        var copy = new CopyReport("db", Primary: false) { Replicating = replicates ? true : null };
+
+        var view = WithThird(copy, report => report with { Conditions = [Unfit("store", "db-primary") with { Detail = detail }] });
+
+        Assert.Contains($"fails on host3: {words}", Assert.Single(view.Problems).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a typing error", 1)]
+    [InlineData("another cause", 4)]
+    public void An_impaired_copy_hides_the_warnings_that_follow_from_it(string ofRole, int warnings)
+    {
+        var status = View((Primary, null), (Replicating, null), (Replicating, null)).Status;
+        var copy = new ResourceReport { Group = "servers", Resource = "db", Impaired = true, Detail = "a typing error" };
+        var role = copy with { Group = "store", Resource = "db-primary", Detail = ofRole };
+
+        var nodes = status.Nodes.Select(node => node with { Report = Impair(node.Report!) });
+        var view = ClusterView.Of(ClusterView.Judged(status with { Nodes = [.. nodes] }, null));
+
+        Assert.Equal(warnings, view.Problems.Count);
+        Assert.Contains(view.Problems, problem => problem.Message.EndsWith("may not serve: a typing error", StringComparison.Ordinal));
+
+        NodeReport Impair(NodeReport report) => report with
+        {
+            Resources = report.Runs("store") ? [copy, role] : [copy],
+            Conditions = report.Runs("store") ? [] : [Unfit("store", "db-primary") with { Detail = ofRole }],
+            Placement = [.. report.Placement.Select(plan =>
+                plan.Group == "store" ? plan with { Candidates = [.. plan.Candidates.Select(RuleOutStandby)] } : plan)],
+        };
+
+        static CandidateReport RuleOutStandby(CandidateReport one) =>
+            one.Verdict == "chosen" ? one : one with { Verdict = "ruled-out", Reason = ExclusionReason.Host, Condition = "db-primary" };
+    }
+
     private static string RemedyOf(ClusterView view, string code) => view.Problems.Single(problem => problem.Code == code).Remedy.Message;
 
     private static ConditionReport Unfit(string group, string name) =>

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Promotion;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using static ClusterPortal.Agent.Host.Tests.Resources.PostgresSite;
 
@@ -31,6 +32,30 @@ public sealed class PostgresAdministrationTests
             Assert.Equal(ServerCondition.Primary, answer.Condition);
             Assert.Contains(complaint, answer.Complaint, StringComparison.Ordinal);
         }
+    }
+
+    [RootFact]
+    public void A_standby_names_a_setting_and_a_certificate_that_would_turn_clients_away()
+    {
+        using var site = new PostgresSite();
+        var standby = site.Second;
+        site.StartFirst();
+        site.StartSecond();
+        Assert.Empty(FaultsIn(days: 0));
+
+        var file = standby.Settings + "/both.pem";
+        Tool.Run("sh", "-c", "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -days 30 -keyout - 2>/dev/null "
+            + $"| install -o nobody -m 600 /dev/stdin {file}");
+        Set(standby, "ssl = on", "ssl_cert_file = 'both.pem'", "ssl_key_file = 'both.pem'", "default_transaction_read_only = on");
+        PgCtl(standby, "restart");
+
+        Assert.Contains("would refuse all writes", Assert.Single(FaultsIn(days: 15)), StringComparison.Ordinal);
+        Assert.Contains("is valid only until", FaultsIn(days: 17)[1], StringComparison.Ordinal);
+        standby.Processes.End();
+        Assert.Empty(FaultsIn(days: 17));
+
+        List<string> FaultsIn(int days) =>
+            [.. PostgresSetup.FaultsOf("db", standby, DateTimeOffset.UtcNow.AddDays(days)).Select(fault => fault.ToString())];
     }
 
     [RootFact]

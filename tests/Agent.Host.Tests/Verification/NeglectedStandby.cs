@@ -9,11 +9,7 @@ internal static class NeglectedStandby
     public static IReadOnlyDictionary<string, (Action<TruthCluster> Cause, string Announcement)> Faults { get; } =
         new Dictionary<string, (Action<TruthCluster>, string)>
         {
-            ["program"] = (c => c.StopProxy(Standby), "fails on lb2: connection refused"),
-            ["configuration"] = (c => c.ProxyRule(Standby, "proxy"), "on the standby lb2: its port 80 fails a test"),
-            ["port"] = (c => c.Input(Standby, "iif != lo tcp dport 80 reject with tcp reset"), "passes (connection refused)"),
             ["firewall"] = (c => c.Firewall(Standby), "on the standby lb2: its port 80 fails a test that lb1 passes"),
-            ["route"] = (c => c.Run(Standby, "ip route del default"), "[routes-differ]"),
             ["NET_ADMIN"] = (c => RestartWithout(c, "net_admin"), "lb2: the agent lacks the capability CAP_NET_ADMIN"),
             ["NET_RAW"] = (c => RestartWithout(c, "net_raw"), "lb2: the agent lacks the capability CAP_NET_RAW"),
         };

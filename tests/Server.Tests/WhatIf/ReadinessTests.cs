@@ -26,6 +26,21 @@ public sealed class ReadinessTests
 
     private static readonly ClusterTopology Pair = Three with { Nodes = [.. Three.Nodes.Take(2)] };
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_successor_whose_port_fails_a_test_that_the_owner_passes_is_a_risk(bool ownerPasses)
+    {
+        PlacementReport[] plans = [new() { Group = "vip", Candidates = [new("b", "possible", 0, "")] }];
+        var healthy = All(Healthy(Three), report => report with { Placement = plans });
+
+        var status = healthy.With("a", report => report with { PortTests = [new("vip", "b", 80, TestFailure.Refused)] })
+            .With("b", report => report with { PortTests = ownerPasses ? [new("vip", "a", 80)] : null });
+
+        Assert.Equal(ownerPasses ? ["node a: outage of vip, delivery-failed"] : [], Risks(status));
+        Assert.Equal(ownerPasses, ReadinessInputs.Of(status, Three) != ReadinessInputs.Of(healthy, Three));
+    }
+
     [Fact]
     public void A_cable_between_the_directors_alone_needs_no_repair()
     {

@@ -43,6 +43,8 @@ internal sealed class MachineWatch(string node, IKernel kernel, NameWatch? names
             found = [.. found, watchdog];
         if (declared is not null && DrbdSetup.Of(declared, node) is { } drbd)
             found = [.. found, drbd];
+        if (declared is not null && PostgresSetup.Of(declared, node) is { } database)
+            found = [.. found, database];
         if (!found.SequenceEqual(_findings))
         {
             Volatile.Write(ref _findings, found);

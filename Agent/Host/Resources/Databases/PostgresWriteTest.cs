@@ -5,18 +5,21 @@ namespace ClusterPortal.Agent.Host.Resources.Databases;
 /// <summary>Gets a primary's own words for refusing all writes. A server that gives no cause for suspicion is never written to.</summary>
 internal static class PostgresWriteTest
 {
+    /// <summary>Read-only counts if it is set for the whole server, and no role or database is exempt.</summary>
+    public const string IsReadOnly = """
+        case when current_setting('default_transaction_read_only') = 'off' then false
+          else (select source not in ('database', 'user', 'database user', 'client') from pg_settings
+              where name = 'default_transaction_read_only')
+            and not exists (select from pg_db_role_setting, unnest(setconfig) setting
+              where setting ~* '^default_transaction_read_only=(of|f|n|0)') end
+        """;
+
     /// <summary>
-    /// A column for each reading. Read-only counts if it is set for the whole server, and no role or database is exempt.
+    /// A column for each reading.
     /// PostgreSQL assigns no more transaction IDs from 3 million before the wraparound at 2^31 (1 million before version 14).
     /// </summary>
-    public const string Suspicion = """
-        not pg_is_in_recovery() and ((select max(age(datfrozenxid)) > 2144000000 from pg_database)
-          or case when current_setting('default_transaction_read_only') = 'off' then false
-            else (select source not in ('database', 'user', 'database user', 'client') from pg_settings
-                where name = 'default_transaction_read_only')
-              and not exists (select from pg_db_role_setting, unnest(setconfig) setting
-                where setting ~* '^default_transaction_read_only=(of|f|n|0)') end)
-        """;
+    public const string Suspicion =
+        $"not pg_is_in_recovery() and ((select max(age(datfrozenxid)) > 2144000000 from pg_database) or {IsReadOnly})";
 
     private const string Prepared = "prepared";
 
