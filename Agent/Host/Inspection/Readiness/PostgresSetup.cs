@@ -50,7 +50,7 @@ internal static class PostgresSetup
         try
         {
             using var certificate = X509Certificate2.CreateFromPem(pem);
-            return certificate.NotAfter.ToUniversalTime();
+            return new DateTimeOffset(certificate.NotAfter);
         }
         catch (CryptographicException)
         {
