@@ -95,21 +95,19 @@ LVS = Site(["lb1", "lb2"], LVS_REQUEST, failover_seconds=35, settling_seconds=15
 ])
 
 SETTINGS = "/etc/postgresql/15/main"
+OWN_SETTINGS = f"{SETTINGS}/conf.d/neglect.conf"
 RELOAD = "pkill -HUP -F /var/lib/postgresql/15/main/postmaster.pid || true"
+RESTART_COPY = "clusterportal-agent standby --yes; clusterportal-agent online"
 # A commit needs one standby, so the next one restarts only when this one replicates again.
-RESTART_COPY = """
-clusterportal-agent standby --allow interruption; clusterportal-agent online
-timeout 120 sh -c 'until clusterportal-agent status | grep -qE "db on $(hostname): (primary|.*replicating)"; do sleep 1; done'
-"""
+AWAIT_COPY = "timeout 120 sh -c 'until clusterportal-agent status | grep -q \"db on $(hostname): .*replicating\"; do sleep 1; done'"
 PSQL = f"PGCONNECT_TIMEOUT=2 timeout 5 /usr/lib/postgresql/15/bin/psql -h {VIP} -U shop"
 INSERT = f"{PSQL} -c 'insert into orders values (0)'"
 INSTALL_CERTIFICATE = f"install -o postgres -m 600 /opt/lab/{{}}.pem {SETTINGS}/site.pem; {RELOAD}"
 TLS = f"""printf "ssl_cert_file = '%s'\\nssl_key_file = '%s'\\n" {SETTINGS}/site.pem {SETTINGS}/site.pem >{SETTINGS}/conf.d/tls.conf; """
 
 
-def setting(name: str, line: str, announcement: str, activation: str = RELOAD) -> Fault:
-    file = f"{SETTINGS}/conf.d/neglect.conf"
-    return Fault(name, f'echo "{line}" >{file}; {activation}', f"rm {file}; {activation}", announcement)
+def setting(name: str, line: str, announcement: str) -> Fault:
+    return Fault(name, f"echo '{line}' >{OWN_SETTINGS}; {RELOAD}", f"rm {OWN_SETTINGS}; {RELOAD}", announcement)
 
 
 def missing(name: str, file: str, announcement: str = "", limit: str = "", request: str = "") -> Fault:
@@ -123,7 +121,8 @@ POSTGRESQL = Site(["db1", "db2", "db3"], INSERT, failover_seconds=45, settling_s
     setting("configuration read-only", "default_transaction_read_only = on", r"would refuse all writes.*\[host-unready\]"),
     Fault("configuration without the clients' login", f"sed -i 's/^host shop/#&/' {SETTINGS}/pg_hba.conf; {RELOAD}",
           f"sed -i 's/^#host shop/host shop/' {SETTINGS}/pg_hba.conf; {RELOAD}", limit="a line of `pg_hba.conf`"),
-    setting("port only on loopback", "listen_addresses = 'localhost'", port_test(5432), RESTART_COPY),
+    Fault("port only on loopback", f"echo 'listen_addresses = localhost' >{OWN_SETTINGS}; {RESTART_COPY}; {AWAIT_COPY}",
+          f"rm {OWN_SETTINGS}; {RESTART_COPY}", port_test(5432)),
     filtering("firewall without the port", "tcp dport 5432 drop", port_test(5432)),
     Fault("certificate expired", INSTALL_CERTIFICATE.format("expired"), INSTALL_CERTIFICATE.format("valid"),
           r"The certificate of db .*\[host-unready\]", preparation=TLS + INSTALL_CERTIFICATE.format("valid"),

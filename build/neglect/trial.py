@@ -70,6 +70,7 @@ class Trial:
         self.await_warning(owner)
         self.outcome.has_disturbed = not within(10, self.is_served) or self.cluster.holders() != [owner]
         self.cut_power(owner)
+        print(f"{self.cluster.lab.name}, {self.outcome}")
         self.change(broken, self.fault.repair)
         self.cluster.switch("power on", owner)
         self.cluster.run(owner, "systemctl enable --now clusterportal-agent")

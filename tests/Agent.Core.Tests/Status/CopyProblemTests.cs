@@ -90,13 +90,13 @@ public sealed class CopyProblemTests
     }
 
     [Theory]
-    [InlineData(true, "db is starting")]
-    [InlineData(false, "db has no promotion score")]
-    public void A_copy_that_awaits_its_first_score_is_said_to_start(bool replicates, string words)
+    [InlineData(null, "db is starting")]
+    [InlineData(1000, "db has no promotion score")]
+    public void A_copy_that_awaits_its_first_score_is_said_to_start(int? score, string words)
     {
         var clone = "db";
         var detail = Sentence.Text($"{clone} has no promotion score: it is stopped here, or its data is not up to date");
-        var copy = new CopyReport("db", Primary: false) { Replicating = replicates ? true : null };
+        var copy = Replicating with { Score = score };
 
         var view = WithThird(copy, report => report with { Conditions = [Unfit("store", "db-primary") with { Detail = detail }] });
 

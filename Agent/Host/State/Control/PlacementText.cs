@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.State.Control;
@@ -16,12 +17,12 @@ internal static class PlacementText
             var isLastResort = condition is { Kind: ConditionReport.ServedKind } or { Kind: ConditionReport.ServersKind, RulesOut: true };
             var effect = isLastResort ? ", makes this node the last resort"
                 : condition.RulesOut ? ", rules this node out" : Weight(condition.Weight);
-            var detail = condition.Detail.Length > 0 ? ": " + condition.Detail : "";
+            var detail = condition.Detail.Length > 0 ? ": " + DetailOf(condition, report, view) : "";
             yield return ("condition",
                 $"{condition.Group} {condition.Name} {condition.State.ToString().ToLowerInvariant()}{effect}{detail}");
         }
 
-        foreach (var line in peers.Reports.SelectMany(Elsewhere))
+        foreach (var line in peers.Reports.SelectMany(peer => Elsewhere(peer, view)))
             yield return ("elsewhere", line);
         foreach (var node in peers.Silent)
             yield return ("elsewhere", $"{node} does not answer (an older agent, or no UDP path): run status there");
@@ -46,14 +47,19 @@ internal static class PlacementText
 
     public static string DetailOf(GroupReport group) => Wording.HoldLeft(group) + (group.Error is { } error ? ": " + error : "");
 
-    private static IEnumerable<string> Elsewhere(NodeReport peer) =>
+    private static IEnumerable<string> Elsewhere(NodeReport peer, ClusterView? view) =>
     [
         .. peer.Groups.Where(g => g.State != GroupState.Stopped || g.Error is not null)
             .Select(g => $"{g.Group} {Wording.State(g)} on {peer.Node}{DetailOf(g)}"),
         .. peer.Conditions.Where(c => c.State == ConditionState.Failing)
             .Select(c => c.Kind == ConditionReport.ServedKind ? $"{c.Group} was not served on {peer.Node}: {c.Detail}"
-                : $"{c.Group} condition {c.Name} fails on {peer.Node}: {c.Detail}"),
+                : $"{c.Group} condition {c.Name} fails on {peer.Node}: {DetailOf(c, peer, view)}"),
     ];
+
+    private static string DetailOf(ConditionReport condition, NodeReport report, ClusterView? view) =>
+        view?.Group(condition.Group) is { } group && CopyRules.WordsOfJoining(view, report, group, condition) is { } words
+            ? words.ToString()
+            : condition.Detail;
 
     private static string Weight(int? weight) =>
         weight is null or 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", weight {weight:+0;-0}");
