@@ -95,7 +95,7 @@ class Administrator:
         status = self.status() or "".join(self.run(node, "clusterportal-agent status").stdout for node in NODES)
         found = re.findall(r"^problem +(critical.*)\nremedy +(.*)", status, re.M)
         if not found and self.only_lacks_connections(status):
-            found = re.findall(r"^problem +(warning: Resource db .*too many clients.*)\nremedy +(.*)", status, re.M)
+            found = re.findall(r"^problem +(warning: Resource db\S* .*too many clients.*)\nremedy +(.*)", status, re.M)
         for problem, remedy in found:
             print(f"    {problem} {remedy}")
         return bool(found)

@@ -171,8 +171,9 @@ def setting_is_mistyped(admin: Administrator, *nodes: str) -> None:
             stack.enter_context(mistyped_setting(admin, node))
         admin.sees("monitor fails.*work_men")
         admin.await_writes(100)
-        if len(re.findall(r"^problem +warning", status := admin.status(), re.M)) != 1:
-            raise Failure(f"One mistake must give one warning:\n{status}")
+        warnings = "\n".join(re.findall(r"^problem +warning.*", admin.status(), re.M))
+        if sorted(re.findall(r"db\d", warnings)) != NODES:
+            raise Failure(f"Each node's mistake must be in one warning:\n{warnings}")
 
 
 def primary_alone_becomes_asynchronous(admin: Administrator, primary: str, *_: str) -> None:
