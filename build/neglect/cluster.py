@@ -52,6 +52,18 @@ class Cluster:
     def switch(self, action: str, node: str) -> None:
         act(self.lab, action, None, node)
 
+    def bring_back(self, node: str) -> None:
+        """A repair can let a waiting fence request through, which switches the node off once more while it boots."""
+        try:
+            self.start(node)
+        except Failure as failure:
+            print(f"{self.lab.name}, {node} is started again: {failure}")
+            self.start(node)
+
+    def start(self, node: str) -> None:
+        self.switch("power on", node)
+        self.run(node, "systemctl enable --now clusterportal-agent")
+
     def status(self, node: str) -> str:
         return self.attempt(node, "clusterportal-agent status")[1]
 

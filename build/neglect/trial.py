@@ -72,8 +72,7 @@ class Trial:
         self.cut_power(owner)
         print(f"{self.cluster.lab.name}, {self.outcome}")
         self.change(broken, self.fault.repair)
-        self.cluster.switch("power on", owner)
-        self.cluster.run(owner, "systemctl enable --now clusterportal-agent")
+        self.cluster.bring_back(owner)
         return self.outcome
 
     def prepare(self) -> None:
