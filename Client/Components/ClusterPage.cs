@@ -22,6 +22,7 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
     private IDisposable? _beat;
     private DateTimeOffset _drawn;
     private (string Cluster, DateTimeOffset? Past)? _watched;
+    private (Guid? Before, Task<IReadOnlyList<ClusterOperation>> Reading)? _olderOperations;
 
     [Parameter]
     public string Cluster { get; set; } = "";
@@ -75,6 +76,15 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
 
     /// <summary>The address of the map as it was at a moment.</summary>
     public string MapAt(DateTimeOffset at) => Moment.In(Place.To(Cluster, "map"), at);
+
+    /// <summary>Those that the snapshot may lack. All parts of the page share one reading, until another one drops out.</summary>
+    internal Task<IReadOnlyList<ClusterOperation>> OlderOperationsAsync()
+    {
+        var oldest = Status!.Operations is [.., var last] ? last.Id : (Guid?)null;
+        if (_olderOperations is not { } known || known.Before != oldest)
+            _olderOperations = (oldest, Portal.Operations(Cluster));
+        return _olderOperations.Value.Reading;
+    }
 
     public void Dispose()
     {

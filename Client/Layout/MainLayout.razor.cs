@@ -1,10 +1,10 @@
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.Fleet;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Routing;
-using Microsoft.AspNetCore.Components.Web;
 using Microsoft.JSInterop;
 
 namespace ClusterPortal.Client.Layout;
@@ -13,7 +13,7 @@ namespace ClusterPortal.Client.Layout;
 public sealed partial class MainLayout : IDisposable
 {
     private readonly Watch<IReadOnlyList<ClusterSummary>> _watch = new();
-    private ErrorBoundary? _boundary;
+    private RetryingBoundary? _boundary;
     private Place _place = new(null, "", "/");
     private IReadOnlyList<string> _clusters = [];
     private MenuCluster? _cluster;
@@ -21,6 +21,8 @@ public sealed partial class MainLayout : IDisposable
     private DisplayZone _browserZone = DisplayZone.Utc;
     private bool _utc;
     private int _alerts;
+    private string _alertGrade = "plain";
+    private HashSet<string> _outages = [];
 
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
@@ -30,6 +32,9 @@ public sealed partial class MainLayout : IDisposable
 
     [Inject]
     private IJSRuntime Script { get; set; } = null!;
+
+    /// <summary>On the page of one cluster only that cluster counts, as in the tab's title.</summary>
+    private bool IsOutage => _place.Cluster is { } cluster ? _outages.Contains(cluster) : _outages.Count > 0;
 
     public void Dispose()
     {
@@ -73,8 +78,13 @@ public sealed partial class MainLayout : IDisposable
         var names = clusters.Select(c => c.Cluster.Name).Order(StringComparer.Ordinal).ToList();
         var alerts = clusters.Sum(c => c.OpenAlerts.Count);
         var cluster = ClusterForMenu();
-        if (alerts == _alerts && cluster == _cluster && names.SequenceEqual(_clusters, StringComparer.Ordinal))
+        var alertGrade = AlertUrgency.Of(clusters);
+        var outages = clusters.Where(TabAlarm.Rings).Select(c => c.Cluster.Name).ToHashSet(StringComparer.Ordinal);
+        var hasSameAlarms = alerts == _alerts && alertGrade == _alertGrade && outages.SetEquals(_outages);
+        if (hasSameAlarms && cluster == _cluster && names.SequenceEqual(_clusters, StringComparer.Ordinal))
             return;
+        _alertGrade = alertGrade;
+        _outages = outages;
         _clusters = names;
         _alerts = alerts;
         _cluster = cluster;

@@ -23,7 +23,6 @@ public sealed record MenuPage(string Entry, string Section, string Title, string
         new("Nav_Services", "services", "Nav_Services", "v", OfCluster: true),
         new("Nav_Nodes", "nodes", "Nav_Nodes", "b", OfCluster: true),
         new("Nav_History", "incidents", "Nav_Incidents", "c", OfCluster: true),
-        new("Nav_History", "failover", "Failover_Title", "f", OfCluster: true),
         new("Nav_History", "events", "Nav_Events", "e", OfCluster: true),
         new("Nav_History", "operations", "Nav_Operations", "p", OfCluster: true),
         new("Nav_WhatIf", "what-if", "Nav_WhatIf", "w", OfCluster: true),
@@ -62,6 +61,7 @@ public sealed record MenuPage(string Entry, string Section, string Title, string
     {
         "groups" => "services",
         "connectivity" or "drift" => "nodes",
+        "failover" => "incidents",
         "import" => "new",
         var section => section,
     });

@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.Fleet;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
 
@@ -22,6 +23,10 @@ public sealed partial class NavMenu
 
     [Parameter]
     public int AlertCount { get; set; }
+
+    /// <summary>See <see cref="AlertUrgency"/>.</summary>
+    [Parameter]
+    public string AlertGrade { get; set; } = "warn";
 
     [Parameter]
     public PortalUser? User { get; set; }

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model.Fleet;
 using ClusterPortal.Client.Model.History;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -25,6 +26,9 @@ public interface IPortal
     /// <summary>One cluster: the snapshot, then every newer one. Null when there is none of that name.</summary>
     Feed<ClusterStatus>? WatchCluster(string cluster);
 
+    /// <summary>See <see cref="FleetSearch.Find"/>. It looks only into the clusters that the person may see.</summary>
+    Task<IReadOnlyList<SearchHit>> Search(string text);
+
     /// <summary>History, newest first.</summary>
     Task<EventPage> Events(string cluster, EventQuery query, CancellationToken cancellationToken = default);
 
@@ -37,6 +41,10 @@ public interface IPortal
     Task<ClusterTopology?> Revision(string cluster, long number, CancellationToken cancellationToken = default);
 
     Task<IReadOnlyList<TopologyChange>> Diff(string cluster, long from, long to, CancellationToken cancellationToken = default);
+
+    /// <summary>The revision that began each drain of a service, by address:port, as far as that is known.</summary>
+    Task<Answer<IReadOnlyDictionary<string, RevisionInfo>>> DrainOrigins(
+        string cluster, string service, CancellationToken cancellationToken = default);
 
     /// <summary>The document as canonical, indented JSON, and its ETag.</summary>
     Task<TopologyDocument> Topology(string cluster, CancellationToken cancellationToken = default);
@@ -97,6 +105,11 @@ public interface IPortal
     Task<Answer<IncidentSelection>> FindIncidents(
         string cluster, IncidentFilter filter, TimeRange range, CancellationToken cancellationToken = default);
 
+    /// <summary>The incident that began at about that moment.</summary>
+    Task<Answer<IncidentRecord>> IncidentAt(string cluster, DateTimeOffset moment, CancellationToken cancellationToken = default);
+
+    Task<Answer<IncidentRecord>> IncidentOfFailover(string cluster, long id, CancellationToken cancellationToken = default);
+
     /// <summary>What clients got from these groups and services in each of the periods.</summary>
     Task<Answer<IReadOnlyList<AvailabilityRow>>> AvailabilityByPeriod(string cluster,
         IReadOnlyList<(SubjectKind Kind, string Name)> subjects, IReadOnlyList<TimeRange> periods,
@@ -149,6 +162,18 @@ public interface IPortal
         string cluster, string? node, int minutes, string reason, CancellationToken cancellationToken = default);
 
     Task<Answer<ClusterAlerts>> EndSilence(string cluster, string? node, CancellationToken cancellationToken = default);
+
+    /// <param name="key">Of the alert's problem.</param>
+    Task<Answer<ClusterAlerts>> Acknowledge(string cluster, string key, string note, CancellationToken cancellationToken = default);
+
+    /// <summary>Any user may read them. To change them takes an admin of all clusters.</summary>
+    Task<AlertDefaults> ReadAlertDefaults();
+
+    Task<Answer<bool>> AddDefaultRecipient(string recipient, CancellationToken cancellationToken = default);
+
+    Task<Answer<bool>> RemoveDefaultRecipient(int index, long version, CancellationToken cancellationToken = default);
+
+    Task<Answer<bool>> SetAlertLanguage(bool isChinese, CancellationToken cancellationToken = default);
 
     /// <summary>Any user may ask this. The other calls about the mail server need an admin of all clusters.</summary>
     Task<Answer<bool>> HasMailServer(CancellationToken cancellationToken = default);

@@ -23,7 +23,6 @@ export function create(parent, portal, { readOnly, label, longest, firstLine }) 
       // A longer message would end the page's connection.
       EditorState.changeFilter.of(change => change.newDoc.length <= longest || change.annotation(fromPortal) === true),
       EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
-      EditorView.domEventHandlers({ blur: () => { portal.invokeMethodAsync('LeaveAsync').catch(() => {}); } }),
       EditorView.updateListener.of(update => {
         if (update.transactions.some(change => change.docChanged && !change.annotation(fromPortal)))
           portal.invokeMethodAsync('TypeAsync', update.state.doc.toString());

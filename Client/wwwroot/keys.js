@@ -1,6 +1,11 @@
 // The keyboard: g and a letter goes to a page, j and k walk through a table's links, / finds, p pauses, ? shows the keys. Never while typing.
 (() => {
   let waiting = 0, walked;
+  const open = id => {
+    const dialog = document.getElementById(id);
+    dialog?.showModal();
+    dialog?.querySelector('input')?.select();
+  };
   const typing = element => element?.closest?.('input, textarea, select, [contenteditable]');
   document.addEventListener('keydown', event => {
     if (event.ctrlKey || event.metaKey || event.altKey || typing(event.target)) return;
@@ -16,8 +21,9 @@
     const pressed = { '[': '[data-step="-1"]', ']': '[data-step="1"]', p: '[data-pauses]' }[event.key];
     if (pressed) document.querySelector(pressed)?.click();
     if (event.key === '/') {
-      const search = document.querySelector('main input[type="search"]');
-      if (search) { search.focus(); event.preventDefault(); }
+      const own = document.querySelector('[data-own-search]');
+      if (own) own.focus(); else open('search');
+      event.preventDefault();
     }
     const by = { j: 1, k: -1 }[event.key];
     if (by && !link) {
@@ -43,7 +49,8 @@
 
   document.addEventListener('click', async event => {
     const opener = event.target.closest?.('[data-opens]');
-    if (opener) document.getElementById(opener.dataset.opens)?.showModal();
+    if (opener) open(opener.dataset.opens);
+    event.target.closest?.('#search a')?.closest('dialog').close();
     const copier = event.target.closest?.('[data-copies]');
     if (copier) {
       const text = document.getElementById(copier.dataset.copies)?.textContent ?? '';

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -12,73 +13,49 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
     /// <value>One for each line, except for lines that a portal before 0.3.0 queued.</value>
     public IReadOnlyList<Notice> Notices { get; init; } = [];
 
+    private Func<string, string> Translate { get; init; } = english => english;
+
+    public Alert InChinese(IAlertWording words) =>
+        this with { Notices = [.. Notices.Select(notice => notice.Chinese ?? notice)], Translate = words.Chinese.Translate };
+
     /// <summary>For people. Chat services cut long messages, so of several lines only the first has all its details.</summary>
     public string Text() => string.Join('\n', Notices switch
     {
-        [var only] => [.. Lines, .. Cause(only), .. Details(only)],
-        [{ State: not Notice.Event }, ..] when Notices.Count == Lines.Count => Incident(),
-        _ => Shortened(Lines, MostLines).Concat(Notices.Take(1).Select(n => n.Link)),
+        _ when Notices.Count != Lines.Count => Listed(Lines),
+        [_] or [{ State: not Notice.Event }, ..] => Incident(),
+        _ => Listed([.. Notices.Select(Headline)]),
     });
 
     /// <summary>The first line. That of a fault also says where its group went, because many read no further.</summary>
     public string Subject()
     {
-        if (Notices is not [{ State: Notice.Firing } fault, ..] || Notices.FirstOrDefault(IsMove) is not { } move)
+        if (Notices.Count != Lines.Count)
             return Lines[0];
-        return (fault with { Summary = Sentences([fault.Summary, move.Summary]) }).Headline();
+        var first = RootFirst(Notices[0]);
+        if (first.State != Notice.Firing || Notices.FirstOrDefault(IsMove) is not { } move)
+            return Headline(first);
+        return Headline(first with { Summary = Sentences([first.Summary, move.Summary]) });
     }
 
     /// <summary>A message that ends with a program's output has no full stop of its own.</summary>
-    internal static string Sentences(IEnumerable<string> messages) =>
-        messages.Aggregate((text, next) => text.EndsWith('.') ? $"{text} {next}" : $"{text}. {next}");
+    internal static string Sentences(IEnumerable<string> messages) => Sentence.Text(Paragraph.Of(messages));
 
     internal static IEnumerable<string> Shortened(IReadOnlyList<string> lines, int most) =>
-        lines.Count <= most ? lines : lines.Take(most).Append(FormattableString.Invariant($"and {lines.Count - most} more"));
-
-    private static string[] Cause(Notice notice) => notice.Cause is { } cause ? ["Cause: " + cause.ReplaceLineEndings(" ")] : [];
+        lines.Count <= most ? lines : lines.Take(most).Append(Sentence.Text($"and {lines.Count - most} more"));
 
     private static bool IsMove(Notice notice) => notice.To is not null;
 
-    /// <summary>The fault, then the moves that it caused, then the rest.</summary>
-    private List<string> Incident()
-    {
-        var others = Lines.Zip(Notices).Skip(1).ToLookup(one => IsMove(one.Second), one => Brief(one.First, one.Second));
-        List<string> text = [Lines[0], .. Cause(Notices[0]), .. Details(Notices[0]), .. Shortened([.. others[true]], MostLines)];
-        if (others[false].Any())
-            text.AddRange(["Also:", .. Shortened([.. others[false]], MostLines)]);
-        return text;
-    }
-
-    /// <summary>An outage keeps its downtime, and a move its link too.</summary>
-    private static string Brief(string line, Notice notice)
-    {
-        if (IsMove(notice))
-            return string.Join('\n', Details(notice).Prepend(line));
-        return notice.DowntimeMs is { } ms ? $"{line} {Downtime(notice, ms)}" : line;
-    }
-
-    private static string Downtime(Notice notice, long ms)
+    private static Sentence Downtime(Notice notice, long ms)
     {
         var time = Duration(TimeSpan.FromMilliseconds(ms));
         return notice switch
         {
-            { DowntimeBound: DowntimeBounds.AtMost } => $"Downtime: at most {time}",
+            { DowntimeBound: DowntimeBounds.AtMost } => (Sentence)$"Downtime: at most {time}",
             { DowntimeBound: DowntimeBounds.AtLeast } => $"Downtime: at least {time}",
             { DowntimeMeasured: true } => $"Downtime: {time}, measured",
             { DowntimeMeasured: false } => $"Downtime: {time}, estimated",
             _ => $"Downtime: {time}",
         };
-    }
-
-    private static IEnumerable<string> Details(Notice notice)
-    {
-        if (notice.DowntimeMs is { } ms)
-            yield return Downtime(notice, ms);
-        else if (notice.EndedAt is { } end)
-            yield return "Lasted: " + Duration(end - notice.StartedAt);
-        if (notice.Remedy is { } remedy)
-            yield return "What to do: " + remedy;
-        yield return notice.Link;
     }
 
     private static string Duration(TimeSpan time) => time.TotalSeconds switch
@@ -88,4 +65,53 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
         < 7_200 => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes:0} min"),
         _ => string.Create(CultureInfo.InvariantCulture, $"{time.TotalHours:0.#} h"),
     };
+
+    private static Notice RootFirst(Notice notice)
+    {
+        if (notice is not { State: Notice.Firing, Root: { } root })
+            return notice;
+        return notice with { Summary = Sentences([root, notice.Summary]), Cause = notice.Cause == root ? null : notice.Cause };
+    }
+
+    private string Say(Sentence words) => Translate(Sentence.Text(words));
+
+    private string Headline(Notice notice) => Translate(notice.Headline());
+
+    private IEnumerable<string> Fitted(IReadOnlyList<string> lines) =>
+        Shortened(lines, MostLines).Select((line, i) => i < MostLines ? line : Translate(line));
+
+    private IEnumerable<string> Listed(IReadOnlyList<string> lines) => Fitted(lines).Concat(Notices.Take(1).Select(first => first.Link));
+
+    /// <summary>The fault, then the moves that it caused, then the rest.</summary>
+    private List<string> Incident()
+    {
+        var first = RootFirst(Notices[0]);
+        var others = Notices.Skip(1).ToLookup(IsMove, Brief);
+        List<string> text = [Headline(first)];
+        if (first.Cause is { } cause)
+            text.Add(Say($"Cause: {cause.ReplaceLineEndings(" ")}"));
+        text.AddRange([.. Details(first), .. Fitted([.. others[true]])]);
+        if (others[false].Any())
+            text.AddRange([Say($"Also:"), .. Fitted([.. others[false]])]);
+        return text;
+    }
+
+    /// <summary>An outage keeps its downtime, and a move its link too.</summary>
+    private string Brief(Notice notice)
+    {
+        if (IsMove(notice))
+            return string.Join('\n', Details(notice).Prepend(Headline(notice)));
+        return notice.DowntimeMs is { } ms ? $"{Headline(notice)} {Say(Downtime(notice, ms))}" : Headline(notice);
+    }
+
+    private IEnumerable<string> Details(Notice notice)
+    {
+        if (notice.DowntimeMs is { } ms)
+            yield return Say(Downtime(notice, ms));
+        else if (notice.EndedAt is { } end)
+            yield return Say($"Lasted: {Duration(end - notice.StartedAt)}");
+        if (notice.Remedy is { } remedy)
+            yield return Say($"What to do: {remedy}");
+        yield return notice.Link;
+    }
 }

@@ -5,7 +5,7 @@ namespace ClusterPortal.Server.Alerts;
 
 /// <summary>Delivers what is queued. Every replica does; the database hands out the work.</summary>
 public sealed partial class AlertSender(
-    DeliveryStore store, LiveClusters live, MailSender mail, WebhookSender webhooks, Database database,
+    DeliveryStore store, LiveClusters live, Audience audience, Courier courier, Database database,
     UnstoredDeliveries unstored, TimeProvider time, ILogger<AlertSender> log) : BackgroundService
 {
     private const int MostAtOnce = 100;
@@ -119,14 +119,13 @@ public sealed partial class AlertSender(
     private async Task<(string? Error, TimeSpan? Retry)> AttemptAsync(DeliveryRow delivery, CancellationToken cancellationToken)
     {
         var head = live.Find(delivery.ClusterId)?.Head;
-        if (Recipient.Of(head?.Topology).FirstOrDefault(r => r.Key == delivery.RecipientKey) is not { } to)
+        if (audience.Of(head?.Topology).FirstOrDefault(r => r.Key == delivery.RecipientKey) is not { } to)
             // or not yet here
             return ("the recipient is no longer in the topology", delivery.Attempts == 1 ? TimeSpan.FromSeconds(2) : null);
         try
         {
             var alert = new Alert(head!.Name, delivery.At, delivery.Lines) { Notices = delivery.ReadNotices() };
-            await (to.IsMail ? mail.SendAsync(to.Address, alert, cancellationToken)
-                : webhooks.SendAsync(to.Address, alert, cancellationToken));
+            await courier.SendAsync(to, alert, cancellationToken);
             return (null, null);
         }
         catch (AlertException e)

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Alerts;
 
 /// <summary>Sends test messages, also during a silence.</summary>
-public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, AlertStore alerts, MailSender mail, WebhookSender webhooks,
+public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, AlertStore alerts, Audience audience, Courier courier,
     IAlertWording words, AuditLog audit, TimeProvider time)
 {
     /// <summary>To every saved recipient, through the queue that real alerts take.</summary>
@@ -13,7 +13,7 @@ public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, Alert
     {
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<ClusterAlerts>(cluster);
-        await deliveries.QueueNowAsync(head.Id, Recipient.KeysOf(head.Topology), Test(by, cluster), cancellationToken);
+        await deliveries.QueueNowAsync(head.Id, audience.KeysOf(head.Topology), Test(by, cluster), cancellationToken);
         await audit.WriteAsync(by, AuditAction.TestAlert, cluster, $"", "ok", cancellationToken);
         return Answers.Ok(await alerts.ReadAsync(head.Id, cancellationToken));
     }
@@ -31,8 +31,7 @@ public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, Alert
         var alert = new Alert(cluster, notice.StartedAt, [notice.Headline()]) { Notices = [notice] };
         try
         {
-            await (to.IsMail ? mail.SendAsync(to.Address, alert, cancellationToken)
-                : webhooks.SendAsync(to.Address, alert, cancellationToken));
+            await courier.SendAsync(to, alert, cancellationToken);
             return Answers.Ok(new RecipientTest(to.Shown, Delivered: true, Error: null));
         }
         catch (AlertException e)
@@ -41,7 +40,11 @@ public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, Alert
         }
     }
 
-    private Notice Test(string by, string cluster) => new($"{cluster}/test/{Guid.NewGuid():N}", Notice.Event, "test", Notice.Info, "",
-        $"Test alert from ClusterPortal, sent by {by}.", time.GetUtcNow())
-    { Link = words.Link(cluster) };
+    private Notice Test(string by, string cluster)
+    {
+        var id = $"{cluster}/test/{Guid.NewGuid():N}";
+        Sentence summary = $"Test alert from ClusterPortal, sent by {by}.";
+        return words.InBothLanguages(own =>
+            new(id, Notice.Event, "test", Notice.Info, "", own.Say(summary), time.GetUtcNow()) { Link = own.Link(cluster) });
+    }
 }

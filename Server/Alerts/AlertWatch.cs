@@ -13,8 +13,8 @@ namespace ClusterPortal.Server.Alerts;
 /// </summary>
 public sealed partial class AlertWatch(
     AlertStore store, SilenceStore silences, DeliveryStore deliveries, IAlertWording words, LiveClusters live, Database database,
-    IncidentService incidents, UnstoredDeliveries unstored, IConfiguration configuration, TimeProvider time, ILogger<AlertWatch> log)
-    : BackgroundService
+    Audience audience, IncidentService incidents, UnstoredDeliveries unstored, IConfiguration configuration, TimeProvider time,
+    ILogger<AlertWatch> log) : BackgroundService
 {
     /// <summary>The default is longer than agents take to leave a replica that hangs.</summary>
     private readonly int _silence = Seconds(configuration, "Alerts:SilenceSeconds", 45);
@@ -99,37 +99,42 @@ public sealed partial class AlertWatch(
             var (head, now) = (cluster.Head, time.GetUtcNow());
             var leads = alerts[0].Leads();
             var endsOutage = !open && alerts.Exists(alert => ClientOutcome.IsOutage(alert.Kind));
-            var recorded = endsOutage ? await incidents.OfEachSubjectAsync(cluster, "", at: null, cancellationToken) : [];
+            var recent = KeptHistory.LastDays(now);
+            var recorded = endsOutage ? await incidents.OfEachSubjectAsync(cluster, "", recent, at: null, cancellationToken) : [];
             var changed = open && leads ? _notices.WithEffects(head.Name, alerts) : alerts;
             var backlog = _timers[head.Id].Unstored;
             if (database.Full || !backlog.IsEmpty)
             {
                 var dated = backlog.Add(cluster.Snapshots.Now, changed, open, now);
                 var notices = dated.Where(alert => !alert.Silenced).Select(Describe).ToList();
-                foreach (var to in Recipient.Of(head.Topology))
+                foreach (var to in audience.Of(head.Topology))
                     unstored.Queue(head.Id, to, notices, repeats: false);
                 return true;
             }
 
-            cluster.Happened(await store.SetAsync(head, changed, open, Recipient.KeysOf(head.Topology), Describe,
+            cluster.Happened(await store.SetAsync(head, changed, open, audience.KeysOf(head.Topology), Describe,
                 withEvents ? Describing(cluster) : null, cancellationToken));
             return true;
 
-            Notice Describe(ClusterAlert stored) =>
-                open ? _notices.Firing(head.Name, stored) : ProblemNotices.AsRecorded(WithPause(End(stored), stored), recorded);
-
-            Notice End(ClusterAlert stored) => _notices.Resolved(head.Name, stored, now.AddSeconds(-_timers[head.Id].SecondsGone(stored)));
-
-            Notice WithPause(Notice end, ClusterAlert stored) => AlertingEvents.MayStandForPause(stored.Kind)
-                && NetworkPause.Around(Microseconds.Since1970(stored.OpenedAt), cluster.Events) is { } pause
-                    ? end with { Cause = pause.Describe().ToString() }
-                    : end;
+            Notice Describe(ClusterAlert stored) => words.InBothLanguages(own => open
+                ? new ProblemNotices(own).Firing(head.Name, stored)
+                : ProblemNotices.AsRecorded(End(cluster, stored, now, own), recorded));
         }
         catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
         {
             NotStored(log, alerts[0].Kind, cluster.Head.Name, e); // one cluster's odd report must not end the watch over all
             return false;
         }
+    }
+
+    private Notice End(LiveCluster cluster, ClusterAlert alert, DateTimeOffset now, IAlertWording language)
+    {
+        var endedAt = now.AddSeconds(-_timers[cluster.Head.Id].SecondsGone(alert));
+        var end = new ProblemNotices(language).Resolved(cluster.Head.Name, alert, endedAt);
+        if (!AlertingEvents.MayStandForPause(alert.Kind))
+            return end;
+        var pause = NetworkPause.Around(Microseconds.Since1970(alert.OpenedAt), cluster.Events);
+        return pause is null ? end : end with { Cause = language.Say(pause.Describe()) };
     }
 
     private IReadOnlyList<ClusterAlert> OpenIn(LiveCluster cluster) =>
@@ -171,7 +176,7 @@ public sealed partial class AlertWatch(
             var cluster = live.Find(id);
             try
             {
-                await deliveries.QueueEventsAsync(id, cluster?.Head.Name ?? "", Recipient.KeysOf(cluster?.Head.Topology),
+                await deliveries.QueueEventsAsync(id, cluster?.Head.Name ?? "", audience.KeysOf(cluster?.Head.Topology),
                     Describing(cluster), cancellationToken);
             }
             catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
@@ -193,11 +198,11 @@ public sealed partial class AlertWatch(
             .Where(e => !AlertingEvents.IsSymptomOfPause(e, history, isPausedNow));
         var isStart = news.ToLookup(e => e.Kind == EventKind.GroupStarted);
         var arrivals = Arrival.Of([.. isStart[true]], cluster.Events, status.Topology)
-            .Where(arrival => !AlertingEvents.IsToldByPause(arrival, cluster.Events));
+            .Where(arrival => !AlertingEvents.IsToldByPause(arrival, cluster.Events)).ToList();
         return silencing.CoversCluster || isDeploying ? [] :
         [
-            .. new FailoverNotices(words).Of(arrivals, status, silencing),
-            .. new EventNotices(words, ClusterView.Of(status)).Of(isStart[false], earlier),
+            .. words.AllInBothLanguages(own => new FailoverNotices(own).Of(arrivals, status, silencing)),
+            .. words.AllInBothLanguages(own => new EventNotices(own, ClusterView.Of(status)).Of(isStart[false], earlier)),
         ];
     };
 
@@ -207,7 +212,7 @@ public sealed partial class AlertWatch(
         if (_repeatedAt is { } last && Math.Round(time.GetElapsedTime(last).TotalSeconds) < _repeat)
             return;
         _repeatedAt = time.GetTimestamp();
-        var due = live.All.SelectMany(c => Recipient.Of(c.Head.Topology)
+        var due = live.All.SelectMany(c => audience.Of(c.Head.Topology)
             .Where(r => !r.IsMail && new Webhook(r.Address).NeedsRepeats && OpenIn(c).Count > 0)
             .Select(r => (c, r))).ToList();
         if (due.Count == 0 || !await store.IsOursToDecideAsync(cancellationToken))

@@ -23,7 +23,7 @@ internal sealed class EventNotices(IAlertWording words, ClusterView view)
             said[key] = e;
             var id = FormattableString.Invariant($"{e.Cluster}/{e.Kind}/{e.Id}");
             var severity = e.Kind is EventKind.FallbackOff or EventKind.PoolRestored ? Notice.Info : Notice.Warning;
-            yield return new(id, Notice.Event, e.Kind, severity, Topic(e).Subject, $"{Speaker(e)}: {words.English(e)}", e.At)
+            yield return new(id, Notice.Event, e.Kind, severity, Topic(e).Subject, $"{Speaker(e)}: {words.Describe(e)}", e.At)
             {
                 Link = words.Link(e.Cluster) + "/events",
             };
@@ -48,7 +48,7 @@ internal sealed class EventNotices(IAlertWording words, ClusterView view)
         var at = view.OnPortalClock(e.Node, e.At);
         var rollout = view.Status.Operations.FirstOrDefault(one => one.Kind == OperationKind.Apply
             && one.StartedAt <= at && at <= (one.EndedAt ?? at));
-        return rollout is null ? $"{e.Node} (standby)" : $"{e.Node} (standby, trying {rollout.Subject})";
+        return words.Say(rollout is null ? (Sentence)$"{e.Node} (standby)" : $"{e.Node} (standby, trying {rollout.Subject})");
     }
 
     private static (string Kind, string Subject, string? Part) Topic(ClusterEvent e) => (e.Kind,

@@ -26,17 +26,14 @@ internal sealed class FailoverNotices(IAlertWording words)
         var cluster = status.Cluster.Name;
         var (first, story, groups) = (together[0], together[0].Story, together.ConvertAll(a => a.Story.Group));
         var addresses = together.SelectMany(a => a.Story.Addresses).ToList();
-        var what = (groups.Count == 1 ? "Group " : "Groups ") + Some(groups) + (addresses.Count > 0 ? $" ({Some(addresses)})" : "");
-        var cameBack = together.TrueForAll(a => a.WasHeld) ? "resumed" : "restarted";
-        var (kind, summary) = story.From == story.To
-            ? ("restart", $"{what} {cameBack} on {story.To}.")
-            : ("failover", $"{what} moved from {story.From ?? "another node"} to {story.To}.");
+        var summary = words.Say(Summary(What(groups, addresses), story, together.TrueForAll(a => a.WasHeld)));
+        var kind = story.From == story.To ? "restart" : "failover";
         var severity = IsUnplanned(first) ? Notice.Warning : Notice.Info;
         var id = FormattableString.Invariant($"{cluster}/{kind}/{first.Started.Id}");
         var worst = together.MaxBy(a => a.Story.DowntimeMs)!.Story;
         return new(id, Notice.Event, kind, severity, string.Join(", ", groups), summary, story.StartedAt)
         {
-            Cause = Cause(first, status),
+            Cause = words.Say(Cause(first, status)),
             From = story.From,
             To = story.To,
             DowntimeMs = worst.DowntimeMs is { } ms ? (long)Math.Round(ms) : null,
@@ -46,19 +43,38 @@ internal sealed class FailoverNotices(IAlertWording words)
         };
     }
 
-    private string Cause(Arrival arrival, ClusterStatus status)
+    private Sentence Cause(Arrival arrival, ClusterStatus status)
     {
         var cause = words.Cause(arrival.Story);
         if (arrival.FailedCondition is { } failed)
-            return $"{cause} {failed.Said("condition")} on {failed.Node}: {failed.Said("detail")}";
+            return $"{cause} {failed.Said("condition")} on {failed.Node}: {Sentence.Reported(failed.Said("detail"))}";
         var view = ClusterView.Of(status);
         if (view.DrillOf(arrival.Story) is { } drill)
             return $"{cause}, during the drill \"{drill}\"";
 
         // A drill that was started on a node has no name.
-        return arrival.IsFault && view.Problems.Any(problem => problem.Code == NodeWarning.Drill) ? $"{cause}, during a drill" : cause;
+        if (arrival.IsFault && view.Problems.Any(problem => problem.Code == NodeWarning.Drill))
+            return $"{cause}, during a drill";
+        return Sentence.Verbatim(cause);
     }
 
-    private static string Some(List<string> names) => string.Join(", ", names.Take(MostNames))
-        + (names.Count > MostNames ? FormattableString.Invariant($" and {names.Count - MostNames} more") : "");
+    private static Sentence What(List<string> groups, List<string> addresses)
+    {
+        var named = groups.Count == 1 ? (Sentence)$"Group {groups[0]}" : $"Groups {Some(groups)}";
+        return addresses.Count == 0 ? named : $"{named} ({Some(addresses)})";
+    }
+
+    private static Sentence Summary(Sentence what, FailoverStory story, bool wasHeld) => story switch
+    {
+        { From: null } => (Sentence)$"{what} moved from another node to {story.To}.",
+        _ when story.From != story.To => $"{what} moved from {story.From} to {story.To}.",
+        _ when wasHeld => $"{what} resumed on {story.To}.",
+        _ => $"{what} restarted on {story.To}.",
+    };
+
+    private static Sentence Some(List<string> names)
+    {
+        var first = string.Join(", ", names.Take(MostNames));
+        return names.Count > MostNames ? (Sentence)$"{first} and {names.Count - MostNames} more" : Sentence.Verbatim(first);
+    }
 }

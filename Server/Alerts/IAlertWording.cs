@@ -2,12 +2,17 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>The words and links that alerts take from the dashboard.</summary>
+/// <summary>The words and links that alerts take from the dashboard, in one language.</summary>
 public interface IAlertWording
 {
-    string English(ClusterEvent happened);
+    IAlertWording Chinese { get; }
+
+    string Describe(ClusterEvent happened);
 
     string Cause(FailoverStory story);
+
+    /// <summary>An English message in this language, if it has a translation.</summary>
+    string Translate(string message);
 
     /// <summary>The URL of a cluster's main page, without a trailing slash.</summary>
     string Link(string cluster);

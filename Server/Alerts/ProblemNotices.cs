@@ -17,32 +17,28 @@ internal sealed class ProblemNotices(IAlertWording words)
 
         // The problem's message has only the code of a node's warning.
         var summary = !alert.Data.ContainsKey("warning") && alert.Data.TryGetValue("message", out var message) ? message
-            : words.English(new(0, cluster, "portal", 0, alert.OpenedAt, EventKind.AlertOpened, EventSeverity.Error, alert.Data));
+            : words.Describe(new(0, cluster, "portal", 0, alert.OpenedAt, EventKind.AlertOpened, EventSeverity.Error, alert.Data));
         var since = alert.Data.TryGetValue("since", out var at) ? DateTimeOffset.Parse(at, CultureInfo.InvariantCulture) : alert.OpenedAt;
-        return new(id, Notice.Firing, alert.Kind, alert.Severity(), alert.Subject, summary, since)
+        return new(id, Notice.Firing, alert.Kind, alert.Severity(), alert.Subject, words.Translate(summary), since)
         {
             Item = alert.Item,
-            Cause = alert.Data.GetValueOrDefault("cause"),
+            Root = Translated("root"),
+            Cause = Translated("cause"),
             Effects = alert.Data.GetValueOrDefault("effects"),
-            Remedy = alert.Data.GetValueOrDefault("remedy"),
+            Remedy = Translated("remedy"),
             Link = words.Link(cluster),
         };
+
+        string? Translated(string name) => alert.Data.TryGetValue(name, out var text) ? words.Translate(text) : null;
     }
 
     public Notice Resolved(string cluster, ClusterAlert alert, DateTimeOffset at)
     {
-        var firing = Firing(cluster, alert);
+        var withoutHolds = alert.Data.ToDictionary(text => text.Key, text => Holds.RemovedFrom(text.Value), StringComparer.Ordinal);
+        var firing = Firing(cluster, alert with { Data = withoutHolds });
         var end = at > firing.StartedAt ? at : firing.StartedAt; // the start may be by another replica's clock
         var downtime = ClientOutcome.IsOutage(alert.Kind) ? (long?)(end - firing.StartedAt).TotalMilliseconds : null;
-        return firing with
-        {
-            State = Notice.Resolved,
-            Summary = Holds.RemovedFrom(firing.Summary),
-            Effects = firing.Effects is { } effects ? Holds.RemovedFrom(effects) : null,
-            EndedAt = end,
-            DowntimeMs = downtime,
-            Remedy = null,
-        };
+        return firing with { State = Notice.Resolved, EndedAt = end, DowntimeMs = downtime, Remedy = null };
     }
 
     /// <summary>The end of an outage gives the downtime that the history has for it, which also counts a probe's gaps.</summary>

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>A mail address or a webhook of a topology.</summary>
+/// <summary>A mail address or a webhook.</summary>
 public sealed record Recipient(string Address, bool IsMail)
 {
     private const int LongestAddress = 2_000;
@@ -14,21 +14,20 @@ public sealed record Recipient(string Address, bool IsMail)
 
     public string Shown => IsMail ? Address : Secrets.HideWebhook(Address);
 
-    public static IReadOnlyList<Recipient> Of(ClusterTopology? topology) => topology is null ? [] :
+    /// <summary>A cluster's own. <see cref="Audience"/> says who gets its alerts.</summary>
+    public static IReadOnlyList<Recipient> Of(ClusterTopology topology) =>
     [
         .. topology.Alerts.Mail.Select(m => new Recipient(m, IsMail: true))
             .Union(topology.Alerts.Webhooks.Select(w => new Recipient(w, IsMail: false))),
     ];
 
-    /// <summary>As the queue names them.</summary>
-    public static IReadOnlyList<(string Key, string Shown)> KeysOf(ClusterTopology? topology) =>
-        [.. Of(topology).Select(r => (r.Key, r.Shown))];
+    public static Recipient At(string address) => new(address, IsMail: !address.Contains('/', StringComparison.Ordinal));
 
     /// <summary>What a user has typed, checked by the rules of the topology that it is meant for.</summary>
     public static Answer<Recipient> Parse(string? text, ClusterTopology topology)
     {
         var address = text?.Trim() ?? "";
-        var recipient = new Recipient(address, IsMail: !address.Contains('/', StringComparison.Ordinal));
+        var recipient = At(address);
         var problems = TopologyRules.Check(topology with { Alerts = recipient.AddTo(new()) });
         if (address.Length > LongestAddress || address.Contains("/" + TopologyDiff.Blot, StringComparison.Ordinal)
             || problems.Any(p => p.Pointer.StartsWith("/alerts/", StringComparison.Ordinal)))

@@ -7,7 +7,7 @@ namespace ClusterPortal.Server.Alerts;
 
 /// <summary>Tells the recipients that the portal has taken a change back, because its author may have left by then.</summary>
 public sealed partial class RollbackAlert(
-    LiveClusters live, DeliveryStore deliveries, IAlertWording words, TimeProvider time, ILogger<RollbackAlert> log)
+    LiveClusters live, DeliveryStore deliveries, Audience audience, IAlertWording words, TimeProvider time, ILogger<RollbackAlert> log)
 {
     private const string Kind = "rollback";
 
@@ -18,16 +18,17 @@ public sealed partial class RollbackAlert(
             return;
         if (new Silencing(ClusterView.Of(cluster.Snapshots.Now), now).CoversCluster)
             return;
-        var summary = $"The portal rolled back {rollout.Subject} by {rollout.By}.";
-        var notice = new Notice($"{head.Name}/{Kind}/{rollout.Id:N}", Notice.Event, Kind, Notice.Warning, rollout.Subject, summary, now)
+        var id = $"{head.Name}/{Kind}/{rollout.Id:N}";
+        Sentence summary = $"The portal rolled back {rollout.Subject} by {rollout.By}.";
+        var notice = words.InBothLanguages(own => new(id, Notice.Event, Kind, Notice.Warning, rollout.Subject, own.Say(summary), now)
         {
-            Cause = cluster.Redactor.Clean(harm),
-            Remedy = "Correct the change, and apply it again.",
-            Link = words.Link(head.Name) + "/operations",
-        };
+            Cause = own.Translate(cluster.Redactor.Clean(harm)),
+            Remedy = own.Say($"Correct the change, and apply it again."),
+            Link = own.Link(head.Name) + "/operations",
+        });
         try
         {
-            await deliveries.QueueNowAsync(head.Id, Recipient.KeysOf(head.Topology), notice, CancellationToken.None);
+            await deliveries.QueueNowAsync(head.Id, audience.KeysOf(head.Topology), notice, CancellationToken.None);
         }
         catch (Exception e) when (Database.IsAway(e) || e.GetBaseException() is Npgsql.PostgresException)
         {

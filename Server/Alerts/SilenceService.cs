@@ -23,7 +23,8 @@ public sealed class SilenceService(LiveClusters live, SilenceStore silences, Ale
                 $"The reason must be one line of at most {AlertSilence.LongestReason} characters.");
         }
 
-        var silence = new AlertSilence(node, time.GetUtcNow().AddMinutes(minutes), by, reason);
+        var now = time.GetUtcNow();
+        var silence = new AlertSilence(node, now.AddMinutes(minutes), by, reason) { Since = now };
         await silences.SetAsync(head, silence, $"{node ?? cluster} for {minutes} min. {reason}", cancellationToken);
         return Answers.Ok(await alerts.ReadAsync(head.Id, cancellationToken));
     }

@@ -36,10 +36,12 @@ public sealed class Webhook
         ? "#format must be json, alertmanager, slack, dingtalk, wecom or feishu"
         : _secret is not null && _format is not (DingTalk or Feishu) ? "#secret is only for dingtalk and feishu" : null;
 
+    public bool IsChat => _format is not (Json or Alertmanager);
+
     public bool NeedsRepeats => _format == Alertmanager;
 
     /// <value>Identifies a chat robot, and holds its token; null for the formats that have no rate limit.</value>
-    public string? Robot => _format is Json or Alertmanager ? null : _url.GetLeftPart(UriPartial.Query);
+    public string? Robot => IsChat ? _url.GetLeftPart(UriPartial.Query) : null;
 
     /// <summary>DingTalk's signature: HMAC-SHA-256 of the milliseconds and the secret, keyed with the secret.</summary>
     public Uri Url(DateTimeOffset now)
@@ -73,7 +75,7 @@ public sealed class Webhook
                 ["at"] = alert.At,
                 ["lines"] = new JsonArray([.. alert.Lines.Select(l => JsonValue.Create(l))]),
                 ["text"] = $"{alert.Cluster}\n{lines}",
-                ["alerts"] = JsonSerializer.SerializeToNode(alert.Notices, JsonSerializerOptions.Web),
+                ["alerts"] = JsonSerializer.SerializeToNode(alert.Notices.Select(one => one.ForWebhook()), JsonSerializerOptions.Web),
             },
         };
     }

@@ -16,7 +16,11 @@ public sealed record SilenceRequest(int Minutes, string? Node = null, string? Re
 /// <param name="Node">The node whose silence ends. Without it, the silence of the whole cluster.</param>
 public sealed record EndSilenceRequest(string? Node = null);
 
-/// <summary>Open alerts, their delivery, test messages and silences.</summary>
+/// <param name="Key">The alert, as its problem's key names it, such as node-lost:lb1. Without it, all open alerts.</param>
+/// <param name="Note">Shown beside the alert; at most 500 characters.</param>
+public sealed record AcknowledgeRequest(string? Key = null, string? Note = null);
+
+/// <summary>Open alerts, their delivery, test messages, acknowledgements and silences.</summary>
 public static class AlertsApi
 {
     public static void Map(RouteGroupBuilder api)
@@ -28,6 +32,9 @@ public static class AlertsApi
         alerts.MapPost("/test-recipient", TestRecipient).WithSummary("Test a recipient without saving it").RequireAuthorization(Roles.Admin)
             .WithDescription("Sends one message to a mail address or a webhook, and waits up to 30 s. The answer says whether it arrived.")
             .WithMetadata(new BodyExample("""{ "recipient": "ops@example.net" }"""));
+        alerts.MapPost("/acknowledge", Acknowledge).WithSummary("Acknowledge open alerts").RequireAuthorization(Roles.Operator)
+            .WithDescription("Shows the others who has taken an alert on, until it ends. It changes nothing about what is sent.")
+            .WithMetadata(new BodyExample("""{ "key": "node-lost:lvs-master", "note": "replacing the power supply" }"""));
         alerts.MapPost("/silence", Silence).WithSummary("Silence new alerts for a time").RequireAuthorization(Roles.Operator)
             .WithDescription("Replaces the silence of the node, or without one of the cluster. Problems that outlast it are then sent.")
             .WithMetadata(new BodyExample("""{ "minutes": 60, "node": "lvs-master", "reason": "kernel update" }"""));
@@ -39,6 +46,10 @@ public static class AlertsApi
     private static async Task<Results<Ok<RecipientTest>, ProblemHttpResult>> TestRecipient(
         string cluster, RecipientRequest request, HttpContext http, AlertTest test) =>
         Reply(await test.SendToAsync(http.Actor().Name, cluster, request.Recipient, http.RequestAborted));
+
+    private static async Task<Results<Ok<ClusterAlerts>, ProblemHttpResult>> Acknowledge(
+        string cluster, AcknowledgeRequest request, HttpContext http, AcknowledgementService acknowledgements) => Reply(
+        await acknowledgements.GiveAsync(http.Actor().Name, cluster, request.Key ?? "", request.Note ?? "", http.RequestAborted));
 
     private static async Task<Results<Ok<ClusterAlerts>, ProblemHttpResult>> Silence(
         string cluster, SilenceRequest request, HttpContext http, SilenceService silences) => Reply(

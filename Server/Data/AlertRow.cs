@@ -21,12 +21,19 @@ public sealed class AlertRow
 
     public bool Silenced { get; init; }
 
+    /// <value>An <see cref="AlertAcknowledgement"/> as JSON.</value>
+    public string? Acknowledgement { get; init; }
+
     /// <summary>The item is part of this column, because older portals on the same database rely on the table's key.</summary>
     internal static string SubjectOf(ClusterAlert alert) => alert.Item is { } item ? alert.Subject + "/" + item : alert.Subject;
 
     internal ClusterAlert ToAlert()
     {
-        var alert = new ClusterAlert(Kind, Subject, OpenedAt, EventStore.Particulars(Data, KeyedData)) { Silenced = Silenced };
+        var alert = new ClusterAlert(Kind, Subject, OpenedAt, EventStore.Particulars(Data, KeyedData))
+        {
+            Silenced = Silenced,
+            Acknowledgement = Acknowledgement is null ? null : StoredJson.Read<AlertAcknowledgement>(Acknowledgement),
+        };
         return alert.Item is null ? alert : alert with { Subject = alert.Data["subject"] };
     }
 }

@@ -90,7 +90,7 @@ public sealed class AlertStore(
             .ToLookup(a => a.ClusterId, a => a.ToAlert());
         var silences = (await db.Silences.FromSql($"SELECT * FROM alert_silences WHERE cluster_id = ANY({clusters})").AsNoTracking()
                 .OrderBy(s => s.Until).ToListAsync(cancellationToken))
-            .ToLookup(s => s.ClusterId, s => new AlertSilence(s.Node.Length > 0 ? s.Node : null, s.Until, s.Who, s.Reason));
+            .ToLookup(s => s.ClusterId, s => s.ToSilence());
         var deliveries = (await db.Deliveries.FromSql(
                 $"""
                 SELECT d.* FROM unnest({clusters}) AS c(id),

@@ -78,6 +78,18 @@ public sealed class AuditLog(IDbContextFactory<PortalDb> databases, TimeProvider
         return [.. (await rows.OrderByDescending(a => a.Id).Take(limit).ToListAsync(cancellationToken)).Select(Entry)];
     }
 
+    /// <summary>Oldest first, without the client's address and token. Entries of an earlier cluster of that name are left out.</summary>
+    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(
+        ClusterInfo cluster, IReadOnlyList<string> actions, TimeRange range, int limit, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        var rows = await db.Audit.AsNoTracking()
+            .Where(a => a.Cluster == cluster.Name && a.At >= cluster.CreatedAt && actions.Contains(a.What))
+            .Where(a => a.At >= range.From && a.At <= range.To)
+            .OrderBy(a => a.At).Take(limit).ToListAsync(cancellationToken);
+        return [.. rows.Select(row => Entry(row) with { Address = null, TokenId = null })];
+    }
+
     /// <summary>Null: there is none.</summary>
     public async Task<SeenEntry?> NewestAsync(CancellationToken cancellationToken)
     {

@@ -22,6 +22,9 @@ public sealed record AvailabilitySpan(Guid ClusterId, string Subject, long Id, S
     /// <value>The <see cref="FailoverStory.Id"/> of a move; null before 0.5.0.</value>
     public long? FailoverId { get; init; }
 
+    /// <value>Of a move that has just been told. <see cref="TimelineStore"/> keeps it, so a span that was read has none.</value>
+    public FailoverStory? Timeline { get; init; }
+
     public bool IsFromEvents => Id < 0;
 
     public TimeSpan Length => To - From;

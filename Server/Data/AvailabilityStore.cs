@@ -7,8 +7,11 @@ namespace ClusterPortal.Server.Data;
 /// <summary>The spans from which availability is computed. Writing one again extends it, so replicas need no lock.</summary>
 public sealed class AvailabilityStore(NpgsqlDataSource source)
 {
-    public const int MostPerSubject = 5_000;
-    public const int MostPerCluster = 200_000;
+    public const int MostPerSubject = 20_000;
+    public const int MostPerCluster = 400_000;
+
+    /// <summary>For a month, the adoption of its nodes can still undo a cluster's deletion, with its history.</summary>
+    internal const string OfDeletedCluster = "cluster_id IN (SELECT id FROM clusters WHERE deleted_at < now() - interval '30 days')";
 
     private const string Columns = "subject, id, state, started_at, ended_at, open, cause";
 
@@ -55,21 +58,19 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         }
     }
 
-    public Task<IReadOnlyList<AvailabilitySpan>> ReadAsync(Guid cluster, string[] subjects, CancellationToken cancellationToken) =>
-        QueryAsync(
-            $"SELECT {Columns} FROM availability_spans WHERE cluster_id = $1 AND subject = ANY($2)", cluster, subjects, cancellationToken);
+    /// <summary>The spans that touch a range, and the one with which the history of each subject begins.</summary>
+    public Task<IReadOnlyList<AvailabilitySpan>> ReadAsync(
+        Guid cluster, string[] subjects, TimeRange range, CancellationToken cancellationToken) =>
+        QueryAsync("subject = ANY($4)", cluster, range, subjects, cancellationToken);
 
-    /// <summary>The outages of all subjects, and the span with which the history of each begins.</summary>
-    public Task<IReadOnlyList<AvailabilitySpan>> OutagesAsync(Guid cluster, CancellationToken cancellationToken) => QueryAsync(
-        $"""
-        SELECT {Columns} FROM availability_spans WHERE cluster_id = $1 AND state = $2 UNION ALL
-        (SELECT DISTINCT ON (subject) {Columns} FROM availability_spans WHERE cluster_id = $1 AND state <> $2 ORDER BY subject, id)
-        """, cluster, (int)ServedState.NotServed, cancellationToken);
+    /// <summary>The same with only the outages, of all subjects.</summary>
+    public Task<IReadOnlyList<AvailabilitySpan>> OutagesAsync(Guid cluster, TimeRange range, CancellationToken cancellationToken) =>
+        QueryAsync("state = $4", cluster, range, (int)ServedState.NotServed, cancellationToken);
 
     /// <summary>Deletes what ended before a time, and the oldest spans of a subject that exceeds its share.</summary>
     public async Task ForgetAsync(DateTimeOffset before, int mostPerSubject, int mostPerCluster, CancellationToken cancellationToken)
     {
-        await using var old = source.Command("DELETE FROM availability_spans WHERE ended_at < $1", before);
+        await using var old = source.Command($"DELETE FROM availability_spans WHERE ended_at < $1 OR {OfDeletedCluster}", before);
         await old.ExecuteNonQueryAsync(cancellationToken);
         await using var excess = source.Command(Trim, mostPerSubject, mostPerCluster);
         await excess.ExecuteNonQueryAsync(cancellationToken);
@@ -110,9 +111,16 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
     }
 
     private async Task<IReadOnlyList<AvailabilitySpan>> QueryAsync(
-        string sql, Guid cluster, object filter, CancellationToken cancellationToken)
+        string condition, Guid cluster, TimeRange range, object operand, CancellationToken cancellationToken)
     {
-        await using var command = source.Command(sql, cluster, filter);
+        var sql = $"""
+            WITH found AS (
+              SELECT {Columns} FROM availability_spans WHERE cluster_id = $1 AND ended_at >= $2 AND started_at <= $3 AND {condition})
+            SELECT * FROM found UNION
+            SELECT oldest.* FROM (SELECT DISTINCT subject AS name FROM found) AS subjects, LATERAL (
+              SELECT {Columns} FROM availability_spans WHERE cluster_id = $1 AND subject = name AND id > 0 ORDER BY id LIMIT 1) AS oldest
+            """;
+        await using var command = source.Command(sql, cluster, range.From.ToUniversalTime(), range.To.ToUniversalTime(), operand);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
         var spans = new List<AvailabilitySpan>();
         var causes = new Dictionary<string, (OutageCause?, bool, long?, string?)>(StringComparer.Ordinal);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Data;
 
@@ -47,7 +48,27 @@ public sealed record Notice(string Id, string State, string Kind, string Severit
 
     public required string Link { get; init; }
 
-    public string Headline() => string.Create(CultureInfo.InvariantCulture,
-        $"[{(State == Resolved ? State : Severity)}] {Summary} ({(EndedAt ?? StartedAt).UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC)")
-        .ReplaceLineEndings(" ");
+    /// <value>Only in the queue: the problem at the root of <see cref="Cause"/>, with which a message begins.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Root { get; init; }
+
+    /// <value>Only in the queue: the same with its texts in Simplified Chinese. A portal before 0.7.0 queues none.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Notice? Chinese { get; init; }
+
+    public Notice ForWebhook() => this with { Root = null, Chinese = null };
+
+    /// <summary>One line, which the dashboard's phrasebook can translate.</summary>
+    public string Headline()
+    {
+        var at = (EndedAt ?? StartedAt).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+        var summary = Summary.ReplaceLineEndings(" ");
+        return Sentence.Text((State, Severity) switch
+        {
+            (Resolved, _) => (Sentence)$"[resolved] {summary} ({at} UTC)",
+            (_, Critical) => $"[critical] {summary} ({at} UTC)",
+            (_, Warning) => $"[warning] {summary} ({at} UTC)",
+            _ => $"[info] {summary} ({at} UTC)",
+        });
+    }
 }

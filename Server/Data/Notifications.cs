@@ -22,6 +22,9 @@ public static class Notifications
     /// <summary>An alert was opened or resolved, or a delivery has moved on (cluster id).</summary>
     public const string Alerts = "alerts";
 
+    /// <summary>The default recipients or the language of messages have changed.</summary>
+    public const string AlertSettings = "alert-settings";
+
     /// <summary>An operation has moved on (cluster id, operation id, the replica that says so).</summary>
     public const string Operation = "operation";
 

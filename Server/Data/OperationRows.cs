@@ -37,6 +37,9 @@ public sealed class PictureRow
 
     public DateTimeOffset At { get; init; }
 
+    /// <value>When a portal last saw that nothing but counters had changed since; null: it has not looked again.</value>
+    public DateTimeOffset? Until { get; init; }
+
     /// <value>JSON, compressed by Brotli.</value>
     [SuppressMessage("Performance", "CA1819", Justification = "a column")]
     public required byte[] Content { get; init; }

@@ -137,6 +137,16 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
         return [.. (await rows.OrderByDescending(o => o.StartedAt).Take(limit).ToListAsync(cancellationToken)).Select(Shape)];
     }
 
+    /// <summary>Oldest first.</summary>
+    public async Task<IReadOnlyList<ClusterOperation>> StartedInAsync(
+        Guid clusterId, TimeRange range, int limit, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        var rows = db.Operations.AsNoTracking().Where(o => o.ClusterId == clusterId)
+            .Where(o => o.StartedAt >= range.From && o.StartedAt <= range.To);
+        return [.. (await rows.OrderBy(o => o.StartedAt).Take(limit).ToListAsync(cancellationToken)).Select(Shape)];
+    }
+
     /// <summary>The newest of each of these clusters, in no order.</summary>
     public async Task<IReadOnlyList<(Guid ClusterId, ClusterOperation Operation)>> NewestAsync(
         Guid[] clusters, int limit, CancellationToken cancellationToken)

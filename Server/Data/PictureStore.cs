@@ -20,13 +20,28 @@ public sealed class PictureStore(IDbContextFactory<PortalDb> databases)
             cancellationToken);
     }
 
-    /// <summary>The newest picture of the time from <paramref name="from"/> to <paramref name="to"/>; null: there is none.</summary>
-    public async Task<ClusterStatus?> FindAsync(Guid clusterId, DateTimeOffset from, DateTimeOffset to, CancellationToken cancellationToken)
+    /// <summary>Notes that these pictures are still true.</summary>
+    /// <returns>The clusters whose picture is there. A restore of the database may have removed the others.</returns>
+    public async Task<IReadOnlyList<Guid>> ConfirmAsync(
+        IReadOnlyList<(Guid ClusterId, DateTimeOffset At)> pictures, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var ids = pictures.Select(p => p.ClusterId).ToArray();
+        var times = pictures.Select(p => Microseconds.Truncate(p.At)).ToArray();
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        return await db.Database.SqlQuery<Guid>(
+            $"""
+            UPDATE pictures SET until = {now} WHERE (cluster_id, at) IN (SELECT * FROM unnest({ids}, {times})) RETURNING cluster_id
+            """).ToListAsync(cancellationToken);
+    }
+
+    /// <summary>The newest picture up to a moment, and until when it is known to be true; null: there is none.</summary>
+    public async Task<(ClusterStatus Status, DateTimeOffset Until)?> FindAsync(
+        Guid clusterId, DateTimeOffset at, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        var content = await db.Pictures.Where(p => p.ClusterId == clusterId && p.At >= from.ToUniversalTime() && p.At <= to.ToUniversalTime())
-            .OrderByDescending(p => p.At).Select(p => p.Content).FirstOrDefaultAsync(cancellationToken);
-        return content is null ? null : Unpack(content);
+        var row = await db.Pictures.AsNoTracking().Where(p => p.ClusterId == clusterId && p.At <= at.ToUniversalTime())
+            .OrderByDescending(p => p.At).FirstOrDefaultAsync(cancellationToken);
+        return row is null ? null : (Unpack(row.Content), row.Until ?? row.At);
     }
 
     /// <summary>Deletes what is older than <paramref name="before"/>, and the oldest of a cluster that has more than <paramref name="mostBytes"/>.</summary>
@@ -41,7 +56,7 @@ public sealed class PictureStore(IDbContextFactory<PortalDb> databases)
                 $"""
                 DELETE FROM pictures p USING (
                   SELECT at, sum(length(content)) OVER (ORDER BY at DESC) AS bytes FROM pictures WHERE cluster_id = {cluster}) AS sized
-                WHERE p.cluster_id = {cluster} AND p.at = sized.at AND (p.at < {before} OR sized.bytes > {mostBytes})
+                WHERE p.cluster_id = {cluster} AND p.at = sized.at AND (coalesce(p.until, p.at) < {before} OR sized.bytes > {mostBytes})
                 """,
                 cancellationToken);
         }

@@ -167,6 +167,16 @@ public sealed partial class RevisionStore(
             .Select(r => new RevisionInfo(r.Number, r.At, r.By, Why(r.Why, r.KeyedWhy), r.Hash, r.Changes)).ToListAsync(cancellationToken);
     }
 
+    /// <summary>Oldest first.</summary>
+    public async Task<IReadOnlyList<RevisionInfo>> MadeInAsync(
+        Guid clusterId, TimeRange range, int limit, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        return await db.Revisions.Where(r => r.ClusterId == clusterId && r.At >= range.From && r.At <= range.To)
+            .OrderBy(r => r.Number).Take(limit)
+            .Select(r => new RevisionInfo(r.Number, r.At, r.By, Why(r.Why, r.KeyedWhy), r.Hash, r.Changes)).ToListAsync(cancellationToken);
+    }
+
     public async Task<(RevisionInfo Info, ClusterTopology Topology)?> FindAsync(Guid clusterId, long number, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);

@@ -12,9 +12,10 @@ public sealed class SilenceStore(IDbContextFactory<PortalDb> databases, AuditLog
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         await db.Database.ExecuteSqlAsync(
             $"""
-            INSERT INTO alert_silences (cluster_id, node, until, who, reason)
-            VALUES ({cluster.Id}, {silence.Node ?? ""}, {silence.Until}, {silence.By}, {silence.Reason})
-            ON CONFLICT (cluster_id, node) DO UPDATE SET until = excluded.until, who = excluded.who, reason = excluded.reason
+            INSERT INTO alert_silences (cluster_id, node, since, until, who, reason)
+            VALUES ({cluster.Id}, {silence.Node ?? ""}, {silence.Since}, {silence.Until}, {silence.By}, {silence.Reason})
+            ON CONFLICT (cluster_id, node)
+            DO UPDATE SET since = excluded.since, until = excluded.until, who = excluded.who, reason = excluded.reason
             """,
             cancellationToken);
         await audit.AppendAsync(db, silence.By, AuditAction.SilenceAlerts, cluster.Name, detail, "ok", cancellationToken);

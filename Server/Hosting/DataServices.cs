@@ -66,7 +66,7 @@ public static class DataServices
         services.AddSingleton<ClusterTurns>();
         services.AddSingleton<PictureStore>();
         services.AddSingleton<TrafficStore>();
-        services.AddSingleton<AvailabilityStore>().AddSingleton<PrecedingChanges>();
+        services.AddSingleton<AvailabilityStore>().AddSingleton<TimelineStore>().AddSingleton<PrecedingChanges>();
         services.AddSingleton<FirstStartStore>();
         services.AddSingleton<ClusterKeys>();
         services.AddSingleton<ClusterSigner>();
@@ -76,7 +76,7 @@ public static class DataServices
         services.AddHostedService(s => s.GetRequiredService<AuditHead>());
         services.AddSingleton<EventStore>();
         services.AddSingleton<AlertStore>();
-        services.AddSingleton<SilenceStore>();
+        services.AddSingleton<SilenceStore>().AddSingleton<AcknowledgementStore>().AddSingleton<AlertSettingsStore>();
         services.AddSingleton<DeliveryStore>();
         services.AddSingleton<MailServerStore>();
         services.AddSingleton<ClusterRecords>();

@@ -44,7 +44,7 @@ public static class PortalServices
         services.AddSingleton<ReadYourWrites>();
         services.AddSingleton<LiveSync>();
         services.AddHostedService(s => s.GetRequiredService<LiveSync>());
-        services.AddSingleton<Past>();
+        services.AddSingleton<Past>().AddSingleton<DrainOrigins>();
         services.AddHostedService(s => s.GetRequiredService<Past>());
         services.AddHostedService<ReportSender>();
         services.AddSingleton<ReportReceiver>();
@@ -137,7 +137,7 @@ public static class PortalServices
         services.AddSingleton<ConnectionService>();
         services.AddHostedService<TrafficRecorder>();
         services.AddHostedService<TrafficRollup>();
-        services.AddSingleton<AvailabilityService>().AddSingleton<IncidentService>();
+        services.AddSingleton<AvailabilityService>().AddSingleton<IncidentService>().AddSingleton<IncidentFiles>();
         services.AddHostedService<FirstStartRecorder>();
         services.AddHostedService<AvailabilityRecorder>();
         services.AddHostedService<RestartRepair>();
@@ -156,7 +156,8 @@ public static class PortalServices
     {
         services.AddSingleton<MailSettings>().AddSingleton<MailSender>().AddSingleton<MailServerService>();
         services.AddSingleton<WebhookSender>();
-        services.AddSingleton<SilenceService>();
+        services.AddSingleton<SilenceService>().AddSingleton<AcknowledgementService>();
+        services.AddSingleton<Audience>().AddSingleton<AlertSettingsService>().AddSingleton<Courier>();
         services.AddSingleton<RecipientEdits>();
         services.AddSingleton<AlertTest>();
         services.AddSingleton<RollbackAlert>();

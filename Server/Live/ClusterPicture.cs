@@ -27,6 +27,9 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     public IReadOnlyList<UpkeepItem> Upkeep { get; init; } = [];
 
+    /// <value>The portal's, as they may be shown.</value>
+    public IReadOnlyList<string> DefaultRecipients { get; init; } = [];
+
     /// <value>The one part that changes in place. All later pictures share it.</value>
     public Confirmations Confirmations { get; } = new();
 
@@ -58,6 +61,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     private ClusterAlerts Alerts { get; init; } = ClusterAlerts.None;
 
     private List<FailoverStory> Stories { get; init; } = [];
+
+    private bool UsesDefaultRecipients => DefaultRecipients.Count > 0 && Head.Topology.Alerts is { Mail.Count: 0, Webhooks.Count: 0 };
 
     public ClusterPicture WithHead(ClusterHead head) => this with { Head = head, Shown = Secrets.Hide(head.Topology) };
 
@@ -129,7 +134,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         RevisionHash = Head.Revision.Hash,
         StagedFrom = Head.Trial?.Base.Number < Head.Revision.Number ? Head.Trial.Base.Number : null,
         UnknownRevisions = [.. Head.Unknown.Values.OrderBy(u => u.Node, StringComparer.Ordinal)],
-        Alerts = Alerts,
+        Alerts = UsesDefaultRecipients ? Alerts with { DefaultRecipients = DefaultRecipients } : Alerts,
         Readiness = Readiness,
         Upkeep = Upkeep.Count > 0 ? Upkeep : null,
         Topology = Shown,

@@ -195,6 +195,9 @@ public sealed class LiveCluster : IDisposable
 
     public void Alerted(ClusterAlerts alerts) => Write(p => p.WithAlerts(alerts));
 
+    public void ShowDefaultRecipients(IReadOnlyList<string> shown) =>
+        Write(p => p.DefaultRecipients.SequenceEqual(shown, StringComparer.Ordinal) ? p : p with { DefaultRecipients = shown });
+
     public void Assessed(FailoverReadiness readiness) => Write(p => p with { Readiness = readiness });
 
     public void Needs(IReadOnlyList<UpkeepItem> upkeep) => Write(p => p.Upkeep.SequenceEqual(upkeep) ? p : p with { Upkeep = upkeep });

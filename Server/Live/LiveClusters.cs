@@ -30,6 +30,7 @@ public sealed class LiveClusters : IDisposable
     private volatile LiveCluster[]? _all;
     private volatile int _count;
     private int _isSummarizingSoon;
+    private IReadOnlyList<string> _defaultRecipients = [];
 
     public LiveClusters(TimeProvider time, DemonstrationOptions demonstration)
     {
@@ -70,7 +71,7 @@ public sealed class LiveClusters : IDisposable
         {
             if (!_clusters.TryGetValue(head.Id, out known))
             {
-                var first = new ClusterPicture(head, _demonstration.Controls(head.Name));
+                var first = new ClusterPicture(head, _demonstration.Controls(head.Name)) { DefaultRecipients = _defaultRecipients };
                 var cluster = new LiveCluster(first.WithEnrolled(enrolled.ToHashSet(StringComparer.Ordinal)), _time, this);
                 cluster.Hide(skippedSecrets ?? []);
                 (_all, _count) = (null, _count + 1); // first: whoever finds the cluster also finds it in All
@@ -111,6 +112,14 @@ public sealed class LiveClusters : IDisposable
     {
         foreach (var cluster in All)
             cluster.Trouble(trouble);
+    }
+
+    public void ShowDefaultRecipients(IReadOnlyList<string> shown)
+    {
+        lock (_writing)
+            _defaultRecipients = shown;
+        foreach (var cluster in All)
+            cluster.ShowDefaultRecipients(shown);
     }
 
     public void Dispose()

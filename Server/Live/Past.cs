@@ -6,17 +6,18 @@ using ClusterPortal.Shared.Status;
 namespace ClusterPortal.Server.Live;
 
 /// <summary>
-/// Clusters as they were. A picture is taken within a second of every change that people would see, and every minute; events and
-/// failovers of its time are told anew from the history. Of several replicas, one takes a cluster's pictures.
+/// Clusters as they were. A picture is taken within a second of every change that people would see, and within a minute of a lesser
+/// one. Otherwise the last picture is confirmed every minute. Events and failovers of its time are told anew from the history.
+/// Of several replicas, one takes a cluster's pictures.
 /// </summary>
 public sealed partial class Past(PictureStore pictures, EventStore events, LiveClusters live, Database database, TimeProvider time, ILogger<Past> log) : BackgroundService
 {
     private const int MostPerStatement = 20;
 
-    /// <summary>Without a picture for so long the portal knew nothing.</summary>
+    /// <summary>Without a picture or a confirmation for so long the portal knew nothing.</summary>
     private static readonly TimeSpan LongestGap = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan AtLeastEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan CheckEvery = TimeSpan.FromMinutes(1);
 
     private readonly ConditionalWeakTable<LiveCluster, Taken> _taken = [];
 
@@ -24,8 +25,9 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
     public async Task<ClusterStatus?> AtAsync(LiveCluster cluster, DateTimeOffset at, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        if (await pictures.FindAsync(cluster.Head.Id, at - LongestGap, at, cancellationToken) is not { } picture)
+        if (await pictures.FindAsync(cluster.Head.Id, at, cancellationToken) is not { } found || at - found.Until > LongestGap)
             return null;
+        var picture = Continued(found.Status, at < found.Until ? at : found.Until);
         var page = await events.PageAsync(cluster.Head.Id, cluster.Head.Name, new(Limit: EventStore.MaxPage, At: at), cancellationToken);
         var history = cluster.WithoutSecrets(page).Events;
         var past = picture with
@@ -52,34 +54,59 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
                 _taken.Remove(ledElsewhere); // the other portal's pictures may differ from the last one taken here
             var all = live.All.Where(c => c.IsLedHere).Select(c => (Cluster: c, Last: _taken.GetOrCreateValue(c))).ToList();
             var changed = all.Where(c => HasChanged(c.Cluster, c.Last, now)).ToHashSet();
-            var due = all.Where(c => now - c.Last.At >= AtLeastEvery && !changed.Contains(c))
-                .OrderBy(c => c.Last.At).Take(Math.Max(20, all.Count / 20));
-            foreach (var some in changed.Concat(due).ToList().Chunk(MostPerStatement))
-                await TakeAsync(some, stoppingToken);
+            var due = all.Where(c => now - c.Last.CheckedAt >= CheckEvery && !changed.Contains(c))
+                .OrderBy(c => c.Last.CheckedAt).Take(Math.Max(20, all.Count / 20))
+                .ToLookup(c => c.Last.IsStillTrue(now));
+            try
+            {
+                foreach (var some in changed.Concat(due[false]).Chunk(MostPerStatement))
+                    await TakeAsync(some, stoppingToken);
+                await ConfirmAsync([.. due[true]], stoppingToken);
+            }
+            catch (Exception e) when (Database.IsAway(e))
+            {
+                _taken.Clear();
+                database.Failed(e);
+                NotTaken(log, e.Message);
+            }
         }
     }
 
     private static bool HasChanged(LiveCluster cluster, Taken last, DateTimeOffset now) =>
         cluster.ChangedSince(ref last.Seen, now) is { } status && LookOf(status) != last.Look;
 
+    /// <summary>The picture at a later time of the same state. Its reports were confirmed until then; their counters are old.</summary>
+    private static ClusterStatus Continued(ClusterStatus picture, DateTimeOffset at)
+    {
+        if (at <= picture.At)
+            return picture;
+        return picture with { At = at, Nodes = [.. picture.Nodes.Select(Confirmed)], Probes = picture.Probes?.Select(Confirmed).ToList() };
+
+        NodeStatus Confirmed(NodeStatus node) => Freshness.IsFresh(node, picture.At)
+            ? node with { ReportedAt = node.ReportedAt + (at - picture.At), CountersAt = node.CountersAt ?? node.ReportedAt }
+            : node;
+    }
+
     private async Task TakeAsync((LiveCluster Cluster, Taken Last)[] some, CancellationToken cancellationToken)
     {
-        var taken = Array.ConvertAll(some, c => (c.Last, c.Cluster.Snapshots.Now));
-        var newer = taken.Where(t => t.Now.Version != t.Last.Version)
-            .Select(t => (t.Now.Cluster.Id, t.Now with { RecentEvents = [], Failovers = [] })).ToList();
-        try
+        var taken = Array.ConvertAll(some, c => c.Cluster.Snapshots.Now with { At = time.GetUtcNow(), RecentEvents = [], Failovers = [] });
+        await pictures.AddAsync(Array.ConvertAll(taken, picture => (picture.Cluster.Id, picture)), cancellationToken);
+        foreach (var ((_, last), picture) in some.Zip(taken))
+            last.Remember(LookOf(picture), picture.At);
+    }
+
+    private async Task ConfirmAsync(List<(LiveCluster Cluster, Taken Last)> unchanged, CancellationToken cancellationToken)
+    {
+        if (unchanged.Count == 0)
+            return;
+        var now = time.GetUtcNow();
+        var confirmed = await pictures.ConfirmAsync(unchanged.ConvertAll(c => (c.Cluster.Head.Id, c.Last.At)), now, cancellationToken);
+        foreach (var (cluster, last) in unchanged)
         {
-            if (newer.Count > 0)
-                await pictures.AddAsync(newer, cancellationToken);
-            foreach (var (last, now) in taken)
-                (last.Look, last.Version, last.At) = (LookOf(now), now.Version, time.GetUtcNow());
-        }
-        catch (Exception e) when (Database.IsAway(e))
-        {
-            foreach (var (last, _) in taken)
-                last.Seen = default;
-            database.Failed(e);
-            NotTaken(log, e.Message);
+            if (confirmed.Contains(cluster.Head.Id))
+                last.CheckedAt = now;
+            else
+                _taken.Remove(cluster);
         }
     }
 
@@ -98,10 +125,24 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
     {
         public StateMark Seen;
 
-        public string? Look { get; set; }
+        private StateMark _pictured;
 
-        public long Version { get; set; }
+        public string? Look { get; private set; }
 
-        public DateTimeOffset At { get; set; }
+        public DateTimeOffset At { get; private set; }
+
+        /// <value>When the picture was taken or last confirmed.</value>
+        public DateTimeOffset CheckedAt { get; set; }
+
+        public void Remember(string look, DateTimeOffset at)
+        {
+            _pictured = Seen;
+            Look = look;
+            At = at;
+            CheckedAt = at;
+        }
+
+        /// <summary>Only counters have changed, and the portal has watched all the time.</summary>
+        public bool IsStillTrue(DateTimeOffset now) => _pictured == Seen && now - CheckedAt <= LongestGap;
     }
 }

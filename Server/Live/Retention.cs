@@ -1,16 +1,16 @@
 using ClusterPortal.Server.Data;
-using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Server.Live.Availability;
 
 namespace ClusterPortal.Server.Live;
 
 /// <summary>
 /// Events older than <c>Retention:EventDays</c> (90 unless set) are forgotten, some thousand at a time; pictures of clusters after
 /// <c>Retention:PictureDays</c> (7), or when a cluster has more than <c>Retention:PictureMegabytes</c> (64) of them;
-/// availability after 30 days.
+/// availability and timelines after three years.
 /// </summary>
 public sealed partial class Retention(
-    EventStore events, PictureStore pictures, AvailabilityStore availability, IConfiguration configuration, TimeProvider time,
-    ILogger<Retention> log) : BackgroundService
+    EventStore events, PictureStore pictures, AvailabilityStore availability, TimelineStore timelines, IConfiguration configuration,
+    TimeProvider time, ILogger<Retention> log) : BackgroundService
 {
     private const int AtOnce = 5_000;
 
@@ -27,8 +27,9 @@ public sealed partial class Retention(
                 while (await events.ForgetAsync(time.GetUtcNow() - keep, AtOnce, stoppingToken) == AtOnce)
                     await Task.Delay(TimeSpan.FromMilliseconds(200), time, stoppingToken);
                 await pictures.ForgetAsync(time.GetUtcNow() - keepPictures, mostBytes, stoppingToken);
-                await availability.ForgetAsync(time.GetUtcNow().AddDays(-ClusterAvailability.Days),
-                    AvailabilityStore.MostPerSubject, AvailabilityStore.MostPerCluster, stoppingToken);
+                var oldest = KeptHistory.All(time.GetUtcNow()).From;
+                await availability.ForgetAsync(oldest, AvailabilityStore.MostPerSubject, AvailabilityStore.MostPerCluster, stoppingToken);
+                await timelines.ForgetAsync(oldest, TimelineStore.MostPerCluster, stoppingToken);
             }
             catch (Exception e) when (Database.IsAway(e) || e is Npgsql.PostgresException { IsTransient: true })
             {

@@ -7,19 +7,25 @@ using Microsoft.Extensions.Localization;
 
 namespace ClusterPortal.Server.Pages;
 
-/// <summary>Alerts use the dashboard's English, so that a mail and the events page say the same.</summary>
+/// <summary>Alerts use the dashboard's words, so that a mail and the events page say the same.</summary>
 public sealed class AlertWording(IStringLocalizer<Strings> words, PublicAddress address) : IAlertWording
 {
-    public string English(ClusterEvent happened) => InEnglish(() => words.Event(happened));
+    public IAlertWording Chinese => new AlertWording(words, address) { Language = CultureInfo.GetCultureInfo("zh-Hans") };
 
-    public string Cause(FailoverStory story) => InEnglish(() => words.Word("Cause", story.Cause));
+    private CultureInfo Language { get; init; } = CultureInfo.InvariantCulture;
+
+    public string Describe(ClusterEvent happened) => InLanguage(() => words.Event(happened));
+
+    public string Cause(FailoverStory story) => InLanguage(() => words.Word("Cause", story.Cause));
+
+    public string Translate(string message) => InLanguage(() => Phrasebook.Tell(message));
 
     public string Link(string cluster) => $"{address.LinkUrl()}/clusters/{Uri.EscapeDataString(cluster)}";
 
-    private static string InEnglish(Func<string> say)
+    private string InLanguage(Func<string> say)
     {
         var culture = CultureInfo.CurrentUICulture;
-        CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
+        CultureInfo.CurrentUICulture = Language;
         try
         {
             return say();

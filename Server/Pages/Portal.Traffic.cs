@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Model.History;
+using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Pages;
@@ -33,10 +34,16 @@ public sealed partial class Portal
         {
             if (live.Find(cluster) is not { } there)
                 return Answers.NoCluster<IncidentSelection>(cluster);
-            var all = await incidents.ListAsync(there, filter.Subject, filter.At, cancellationToken);
+            var all = await incidents.AroundAsync(there, filter.Subject, range, filter.At, cancellationToken);
             var found = filter.Apply(all, range);
             return Answers.Ok(found with { Rows = await incidents.ExplainAsync(there, found.Rows, cancellationToken) });
         });
+
+    public Task<Answer<IncidentRecord>> IncidentAt(string cluster, DateTimeOffset moment, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, async _ => (await incidentFiles.AtAsync(cluster, moment, cancellationToken)).As(RecordOf));
+
+    public Task<Answer<IncidentRecord>> IncidentOfFailover(string cluster, long id, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, async _ => (await incidentFiles.OfFailoverAsync(cluster, id, cancellationToken)).As(RecordOf));
 
     public Task<Answer<IReadOnlyList<AvailabilityRow>>> AvailabilityByPeriod(string cluster,
         IReadOnlyList<(SubjectKind Kind, string Name)> subjects, IReadOnlyList<TimeRange> periods,
@@ -54,4 +61,7 @@ public sealed partial class Portal
         AsAsync(Roles.Viewer, async _ => live.Find(cluster) is { } there
             ? Answers.Ok(await readiness.OfAsync(there, cancellationToken))
             : Answers.NoCluster<FailoverReadiness>(cluster));
+
+    private static IncidentRecord RecordOf(IncidentFile file) =>
+        new(file.Incident, file.Timeline) { Operations = file.Operations, Revisions = file.Revisions, Notes = file.Notes };
 }

@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.Fleet;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
@@ -27,7 +28,9 @@ public sealed partial class Portal(
     ReadinessService readiness, SealingKey sealing, DatabaseFailureLog failures,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
-    AlertTest alertTest, SilenceService silences, RecipientEdits recipients, MailServerService mail, NavigationManager navigation) : IPortal
+    IncidentFiles incidentFiles, DrainOrigins drains, AcknowledgementService acknowledgements, AlertSettingsService alertSettings,
+    Audience audience, AlertTest alertTest, SilenceService silences, RecipientEdits recipients, MailServerService mail,
+    NavigationManager navigation) : IPortal
 {
     private const int MaxRevisions = 1_000;
 
@@ -38,6 +41,13 @@ public sealed partial class Portal(
     public Feed<IReadOnlyList<ClusterSummary>> WatchClusters() => Actor.Visible(live.WatchOverview());
 
     public Feed<ClusterStatus>? WatchCluster(string cluster) => live.Find(cluster)?.Snapshots.Watch();
+
+    [FiltersClusters]
+    public Task<IReadOnlyList<SearchHit>> Search(string text)
+    {
+        var visible = live.All.Select(cluster => cluster.Head).Where(head => Actor.Rights.Allows(head.Name, Roles.Viewer));
+        return Task.FromResult(FleetSearch.Find(visible.Select(head => head.Topology), text));
+    }
 
     public async Task<EventPage> Events(string cluster, EventQuery query, CancellationToken cancellationToken = default) =>
         live.Find(cluster) is { } found
@@ -52,6 +62,12 @@ public sealed partial class Portal(
 
     public async Task<IReadOnlyList<TopologyChange>> Diff(string cluster, long from, long to, CancellationToken cancellationToken = default) =>
         (await topologies.DiffAsync(cluster, from, to, cancellationToken)).Value ?? [];
+
+    public Task<Answer<IReadOnlyDictionary<string, RevisionInfo>>> DrainOrigins(
+        string cluster, string service, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, async _ => live.Find(cluster) is { } there
+            ? Answers.Ok(await drains.OfAsync(there.Head, service, cancellationToken))
+            : Answers.NoCluster<IReadOnlyDictionary<string, RevisionInfo>>(cluster));
 
     public Task<TopologyDocument> Topology(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult(topologies.Document(cluster) ?? new("", "", 0));
@@ -98,26 +114,6 @@ public sealed partial class Portal(
 
     public Task<Answer<bool>> Delete(string cluster, string etag, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, actor => admission.DeleteAsync(actor, cluster, etag, force: true, cancellationToken));
-
-    public Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Operator, actor => alertTest.SendAsync(actor.Name, cluster, cancellationToken));
-
-    public Task<Answer<RecipientTest>> TestRecipient(string cluster, string recipient, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => alertTest.SendToAsync(actor.Name, cluster, recipient, cancellationToken));
-
-    public Task<Answer<RevisionInfo>> AddRecipient(string cluster, string recipient, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => recipients.AddAsync(actor, cluster, recipient, cancellationToken));
-
-    public Task<Answer<RevisionInfo>> RemoveRecipient(
-        string cluster, int index, string etag, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => recipients.RemoveAsync(actor, cluster, index, etag, cancellationToken));
-
-    public Task<Answer<ClusterAlerts>> Silence(
-        string cluster, string? node, int minutes, string reason, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Operator, actor => silences.StartAsync(actor.Name, cluster, node, minutes, reason, cancellationToken));
-
-    public Task<Answer<ClusterAlerts>> EndSilence(string cluster, string? node, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Operator, actor => silences.EndAsync(actor.Name, cluster, node, cancellationToken));
 
     public Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, actor => Task.Run(() => imports.PreviewAsync(actor, request, cancellationToken), cancellationToken));

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
+using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;
@@ -14,7 +15,7 @@ namespace ClusterPortal.Server.Replication;
 public sealed partial class LiveSync(
     NotificationListener listener, ClusterLoader loader, EventStore events, Database database, AgentDirectory agents, LiveClusters live,
     AccessCache access, OperationRunner operations, ForwardedCommands commands, AlertStore alerts, Replica self, ReportReceiver reports,
-    ILogger<LiveSync> log) : BackgroundService
+    Audience audience, ILogger<LiveSync> log) : BackgroundService
 {
     /// <summary>Clusters are read in groups whose history is at most this long.</summary>
     private const int EventsAtOnce = 20_000;
@@ -30,6 +31,7 @@ public sealed partial class LiveSync(
     /// <summary>All that is in the database, before the first agent or page asks.</summary>
     public async Task ReadAllAsync(CancellationToken cancellationToken)
     {
+        await audience.ReadAsync(cancellationToken);
         await loader.ReadAgentsAsync(only: null, cancellationToken);
         await loader.ReadClustersAsync(only: null, cancellationToken);
         var held = live.HeldEvents;
@@ -74,6 +76,9 @@ public sealed partial class LiveSync(
                 break;
             case [Notifications.Alerts, var id] when Guid.TryParse(id, out var cluster):
                 live.Find(cluster)?.Alerted(await alerts.ReadAsync(cluster, cancellationToken));
+                break;
+            case [Notifications.AlertSettings, ..]:
+                await audience.ReadAsync(cancellationToken);
                 break;
             case [Notifications.Roster, var replica]:
                 if (replica != self.Id.ToString())

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A time in which new alerts are not sent.</summary>
@@ -11,4 +13,8 @@ public sealed record AlertSilence(string? Node, DateTimeOffset Until, string By,
     public const int MostMinutes = 10_080;
 
     public const int LongestReason = 500;
+
+    /// <value>When it was set; absent if a portal before 0.7.0 set it.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Since { get; init; }
 }

@@ -31,6 +31,8 @@ public static class AuditAction
     public const string TestMailServer = "test-mail-server";
     public const string SilenceAlerts = "silence-alerts";
     public const string EndSilence = "end-silence";
+    public const string AcknowledgeAlert = "acknowledge-alert";
+    public const string ChangeAlertSettings = "change-alert-settings";
     public const string DeleteCluster = "delete-cluster";
     public const string Demonstration = "demonstration";
 }

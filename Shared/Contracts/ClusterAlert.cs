@@ -12,7 +12,14 @@ public sealed record ClusterAlert(string Kind, string Subject, DateTimeOffset Op
     /// <value>It has not been sent, because of maintenance or a silence.</value>
     public bool Silenced { get; init; }
 
+    /// <value>Who has taken it on; absent if nobody has.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AlertAcknowledgement? Acknowledgement { get; init; }
+
     /// <value>The problem's item. An alert that a portal before 0.4.0 opened has none.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Item => Data.GetValueOrDefault("item");
+
+    /// <value>As that of its problem, such as <c>node-lost:lb1</c>.</value>
+    internal string Key => ClusterProblem.KeyOf(Kind, Subject, Item);
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A cluster's open alerts, oldest first, and its latest deliveries, newest first.</summary>
@@ -9,4 +11,8 @@ public sealed record ClusterAlerts(IReadOnlyList<ClusterAlert> Open, IReadOnlyLi
 
     /// <value>The timed silences, the earliest end first.</value>
     public IReadOnlyList<AlertSilence> Silences { get; set; } = [];
+
+    /// <value>The portal's default recipients, if the cluster has none of its own. Otherwise absent. Webhooks are masked.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? DefaultRecipients { get; init; }
 }

@@ -1,12 +1,15 @@
 namespace ClusterPortal.Shared.Contracts;
 
-/// <summary>What clients got in the 30 days from <paramref name="From"/> until <paramref name="To"/>.</summary>
+/// <summary>What clients got from <paramref name="From"/> until <paramref name="To"/>.</summary>
 /// <param name="From">The start of the period.</param>
 /// <param name="To">The end of the period.</param>
 /// <param name="Items">Each group with VIPs, then each virtual service, in the order of the topology.</param>
 public sealed record ClusterAvailability(DateTimeOffset From, DateTimeOffset To, IReadOnlyList<ServiceAvailability> Items)
 {
     public const int Days = 30;
+
+    /// <summary>Three years and a month, so that the oldest of 36 calendar months is still whole.</summary>
+    internal const int KeptDays = 1_130;
 
     /// <summary>The half hours of <see cref="ServiceAvailability.LastDay"/>.</summary>
     public const int Slices = 48;

@@ -54,11 +54,11 @@ public sealed record ShorterDowntime(string Subject, long DowntimeMs, bool Measu
 /// <param name="Target">What the action applied to; null for a revision.</param>
 public sealed record PrecedingChange(DateTimeOffset At, string By, long? Revision, string? Action, string? Target);
 
-/// <summary>A page of the incidents of the last 30 days.</summary>
+/// <summary>A page of the incidents of a period, by default of the last 30 days.</summary>
 /// <param name="Incidents">The incidents, newest first.</param>
 /// <param name="Cursor">Pass it as cursor to get the next page; null on the last one.</param>
-/// <param name="UnplannedCount">How many unplanned incidents there were in the 30 days.</param>
-/// <param name="PlannedCount">How many planned moves there were in the 30 days.</param>
+/// <param name="UnplannedCount">How many unplanned incidents there were in the period.</param>
+/// <param name="PlannedCount">How many planned moves there were in the period.</param>
 public sealed record IncidentPage(IReadOnlyList<Incident> Incidents, string? Cursor, int UnplannedCount, int PlannedCount);
 
 /// <summary>Selects a page of incidents.</summary>
@@ -70,4 +70,7 @@ public sealed record IncidentQuery(
 {
     public const int UsualLimit = 20;
     public const int MostLimit = 1_000;
+
+    /// <value>The start of the period; null: 30 days before its end.</value>
+    public DateTimeOffset? From { get; init; }
 }

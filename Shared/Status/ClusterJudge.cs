@@ -14,9 +14,12 @@ public static class ClusterJudge
     /// <summary>A row of the overview.</summary>
     public static ClusterSummary Summary(ClusterStatus status, DateTimeOffset now) => Summaries.Of(status, now);
 
-    /// <summary>Worst first, then by name.</summary>
+    /// <summary>Worst first, then by name. A cluster that has fallen silent leads, because all its nodes may be down.</summary>
     public static IReadOnlyList<ClusterSummary> WorstFirst(IEnumerable<ClusterSummary> clusters) =>
-        [.. clusters.OrderBy(c => Rank(c.Verdict.Grade)).ThenBy(c => c.Cluster.Name, StringComparer.Ordinal)];
+        [.. clusters.OrderBy(c => (!IsSilent(c), Rank(c.Verdict.Grade))).ThenBy(c => c.Cluster.Name, StringComparer.Ordinal)];
+
+    /// <summary>It has agents, and none of them reports.</summary>
+    internal static bool IsSilent(ClusterSummary cluster) => cluster.Problems.Any(problem => problem.Code == ProblemCode.ClusterSilent);
 
     /// <summary>Sort key of a grade: what needs attention comes first.</summary>
     public static int Rank(string grade) => grade switch { "bad" => 0, "warn" => 1, "unknown" => 2, _ => 3 };

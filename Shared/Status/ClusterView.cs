@@ -119,7 +119,7 @@ public sealed class ClusterView
 
     /// <value>The cause of the problem that gives the verdict; null: the cluster is healthy.</value>
     public RootCause? LeadingCause => VerdictRules.Worst(this) is { } worst
-        ? RootCauses.First(root => root.Consequences.Append(root.Problem).Any(problem => ReferenceEquals(problem, worst)))
+        ? RootCauses.First(root => root.Consequences.Append(root.Problem).Any(problem => problem.Key == worst.Key))
         : null;
 
     /// <value>Those under way.</value>

@@ -21,7 +21,13 @@ internal static partial class Holds
     }
 
     /// <summary>A stored message without the sentence of <see cref="Describe"/>, whose time has run out since.</summary>
-    public static string RemovedFrom(string message) => Described().Replace(message, "");
+    public static string RemovedFrom(string message)
+    {
+        var english = Described().Replace(message, "");
+        if (KeyedText.Of(message) is not { Key: null, Args: { } sentences })
+            return english;
+        return KeyedText.Link(english, new() { Args = [.. sentences.Where(sentence => sentence.Key != "hold.time-left")] });
+    }
 
     /// <summary>Adds the held groups to a verdict's data, and the seconds until the first of their holds ends.</summary>
     public static void AddTo(Dictionary<string, string> verdict, ClusterView view)

@@ -2,7 +2,6 @@ using Bunit;
 using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Tests;
 
@@ -34,7 +33,7 @@ public sealed class AlertPageTests : Circuit
     [Fact]
     public void The_alerts_page_lists_open_alerts()
     {
-        Portal.Clusters = [ClusterJudge.Summary(Portal.Status with { Alerts = Troubled }, Samples.Now)];
+        Portal.Status = Portal.Status with { Alerts = Troubled };
 
         Assert.Contains("The group vip is not running on any node (no quorum",
             Render<AlertsPage>().Find("ul[aria-label='Open alerts']").TextContent);

@@ -33,7 +33,7 @@ public sealed class FailoverRecordTests : Circuit
         var quick = Samples.Story() with { ClientGapMs = null, DowntimeMs = 20 };
         Portal.Status = Samples.FailedOver() with { Failovers = [quick, quick with { DowntimeMs = 110 }] };
 
-        var page = Render<Failover>(p => p.Add(f => f.Cluster, "web-pair").Add(f => f.Id, quick.Id));
+        var page = Render<IncidentDetail>(p => p.Add(f => f.Cluster, "web-pair").Add(f => f.Id, quick.Id));
 
         Assert.Equal("110 ms", page.Find("#downtime").TextContent);
         Assert.Equal("110 ms downtime", page.Find(".timeline .on-gap").TextContent);
@@ -46,7 +46,7 @@ public sealed class FailoverRecordTests : Circuit
         var browser = Services.GetRequiredService<NavigationManager>();
         browser.NavigateTo("clusters/web-pair/failover?subject=http");
 
-        Render<Failover>(p => p.Add(f => f.Cluster, "web-pair"));
+        Render<IncidentDetail>(p => p.Add(f => f.Cluster, "web-pair"));
 
         Assert.EndsWith("clusters/web-pair/incidents?subject=http", browser.Uri, StringComparison.Ordinal);
     }
@@ -105,7 +105,7 @@ public sealed class FailoverRecordTests : Circuit
 
         var headline = HeadlineOf(status.With("lvs-master", report => report with { Checks = [failed, passed] }));
 
-        Assert.StartsWith("Real server web252 fails", headline.Text, StringComparison.Ordinal);
+        Assert.StartsWith("Real server web252 (192.168.2.252:80) of http", headline.Text, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -86,7 +86,7 @@ public sealed class IncidentsPageTests : Circuit
         var page = Open();
         Press(page, "Choose dates");
         page.Find($"[aria-label='{field}']").Change(day);
-        Assert.Contains("from 2026-10-22 to 2026-11-21", page.Find("p[role=alert]").TextContent, StringComparison.Ordinal);
+        Assert.Contains("from 2023-10-18 to 2026-11-21", page.Find("p[role=alert]").TextContent, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -249,7 +249,7 @@ public sealed class OtherPageTests : Circuit
     {
         var menu = Render<NavMenu>(p => p.Add(n => n.Place, Place.Of("clusters/web-pair/map")).Add(n => n.User, Portal.User));
         var letters = menu.FindAll("[data-key]").Select(a => a.GetAttribute("data-key")).ToList();
-        Assert.Equal(20, letters.Count);
+        Assert.Equal(19, letters.Count);
         Assert.Equal(letters.Count, letters.Distinct().Count());
     }
 

@@ -94,7 +94,7 @@ public sealed class PageTests : Circuit
     {
         Use(culture);
         Portal.Status = Samples.FailedOver();
-        var page = Render<Failover>(p => p.Add(f => f.Cluster, "web-pair"));
+        var page = Render<IncidentDetail>(p => p.Add(f => f.Cluster, "web-pair"));
         Assert.Contains(sentence, page.Markup);
         Assert.Contains("302.4", page.FindAll("td.num").Select(c => c.TextContent));
     }
@@ -104,14 +104,14 @@ public sealed class PageTests : Circuit
     {
         Portal.Status = Samples.FailedOver();
         Assert.Single(Visit("failover/98").FindAll("#downtime"));
-        Assert.Contains("no longer among the last twenty", Render<Failover>(p => p.Add(f => f.Cluster, "web-pair").Add(f => f.Id, 7)).Markup);
+        Assert.Contains("not on record", Render<IncidentDetail>(p => p.Add(f => f.Cluster, "web-pair").Add(f => f.Id, 7)).Markup);
     }
 
     [Fact]
     public void Cutting_the_power_asks_first_in_figures_of_now()
     {
         Portal.Status = Samples.Healthy() with { Demonstration = true };
-        var page = Render<Failover>(p => p.Add(f => f.Cluster, "web-pair"));
+        var page = Render<IncidentDetail>(p => p.Add(f => f.Cluster, "web-pair"));
         page.FindAll("header button")[0].Click();
         Assert.Contains("lvs-master holds 192.168.2.254 and has 1241 active connections", page.Find("dialog").TextContent);
         Assert.Empty(Portal.Calls);
@@ -124,7 +124,7 @@ public sealed class PageTests : Circuit
     {
         Portal.Status = Samples.Healthy() with { Demonstration = true };
         Portal.Refusal = new PortalError("forbidden", "");
-        var page = Render<Failover>(p => p.Add(f => f.Cluster, "web-pair"));
+        var page = Render<IncidentDetail>(p => p.Add(f => f.Cluster, "web-pair"));
         page.Find("header button").Click();
         page.Find("dialog button.primary").Click();
         Assert.Contains("Your role does not allow this", page.Find("dialog [role=alert]").TextContent);
@@ -132,5 +132,5 @@ public sealed class PageTests : Circuit
 
     [Fact]
     public void Without_the_demonstration_there_are_no_such_buttons() =>
-        Assert.Empty(Render<Failover>(p => p.Add(f => f.Cluster, "web-pair")).FindAll("header button"));
+        Assert.Empty(Render<IncidentDetail>(p => p.Add(f => f.Cluster, "web-pair")).FindAll("header button"));
 }

@@ -63,12 +63,13 @@ public sealed class TrafficPageTests : Circuit
     [Theory]
     [InlineData("en", "Would not survive the loss of: heartbeat path lan", "Add a second path")]
     [InlineData("zh-Hans", "无法承受以下故障：心跳路径 lan", "添加第二条路径")]
-    public void A_risk_is_on_the_overview_and_with_its_remedy_on_What_if(string culture, string headline, string remedy)
+    public void A_risk_is_only_on_What_if_with_its_remedy(string culture, string headline, string remedy)
     {
         Use(culture);
         Portal.Status = Portal.Status with { Readiness = TrafficSamples.AtRisk };
-        Assert.Equal(headline, Render<Overview>().Find(".readiness .pill.warn").TextContent);
+        Assert.Empty(Render<Overview>().FindAll(".readiness"));
         var whatIf = Visit("what-if");
+        Assert.Equal(headline, whatIf.Find(".readiness .pill.warn").TextContent);
         Assert.Contains(remedy, whatIf.Find("[aria-labelledby=readiness] .remedy").TextContent, StringComparison.Ordinal);
     }
 

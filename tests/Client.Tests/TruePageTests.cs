@@ -87,7 +87,7 @@ public sealed class TruePageTests : Circuit
         var failback = Samples.Story() with { Cause = "failback", From = "lvs-backup", To = "lvs-master" };
         Portal.Status = Samples.Healthy() with { Failovers = [failback] };
         Assert.StartsWith("Failback: lvs-master",
-            Render<Failover>(p => p.Add(m => m.Cluster, "web-pair")).Find("#story").TextContent, StringComparison.Ordinal);
+            Render<IncidentDetail>(p => p.Add(m => m.Cluster, "web-pair")).Find("#story").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -82,6 +82,22 @@ public sealed class ConnectionTests : IAsyncLifetime
         await ExpectSnapshotAsync(Page, SnapshotBanner, "snapshot of");
     }
 
+    [Fact]
+    public async Task An_unattended_page_reloads_when_its_access_has_ended_but_not_while_the_portal_is_down()
+    {
+        var status = 503;
+        await Page.Clock.InstallAsync();
+        await Page.RouteAsync("**/api/v1/me", route => route.FulfillAsync(new() { Status = status }));
+        await _session.OpenAsync(Cluster);
+        await Page.EvaluateAsync("document.body.dataset.first = 'true'");
+
+        await Page.RunAndWaitForResponseAsync(() => Page.Clock.FastForwardAsync(60_000), "**/api/v1/me");
+        await Expect(Page.Locator("body[data-first]")).ToHaveCountAsync(1);
+        status = 401;
+        await Page.Clock.FastForwardAsync(60_000);
+        await Expect(Page.Locator("body[data-first]")).ToHaveCountAsync(0);
+    }
+
     private static async Task ExpectSnapshotAsync(IPage page, string banner, string text)
     {
         await Expect(page.Locator(banner)).ToBeVisibleAsync();

@@ -109,6 +109,33 @@ public sealed class PastTests(PortalFixture portal)
         }
     }
 
+    [Fact]
+    public async Task A_quiet_cluster_gets_no_further_picture_and_its_past_is_known_as_long_as_a_portal_watched()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1));
+        using var live = new LiveClusters(time, new(Control: null));
+        await portal.CreateAsync(Samples.Topology(_cluster));
+        live.Put(portal.Live.Find(_cluster)!.Head, []);
+        var cluster = live.Find(_cluster)!;
+        var pictures = portal.Services.GetRequiredService<PictureStore>();
+        using var past = ActivatorUtilities.CreateInstance<Past>(portal.Services, live, time);
+        cluster.Connected("lb1", connected: true);
+        await past.StartAsync(CancellationToken.None);
+        await Wait.UntilAsync(IsConfirmedAsync, "one picture has stood for three minutes");
+        await past.StopAsync(CancellationToken.None);
+
+        var (_, until) = (await pictures.FindAsync(cluster.Head.Id, time.GetUtcNow(), default))!.Value;
+        Assert.True((await past.AtAsync(cluster, until, default))!.Nodes[0].Connected);
+        Assert.Null(await past.AtAsync(cluster, until.AddMinutes(10), default));
+
+        async Task<bool> IsConfirmedAsync()
+        {
+            time.Advance(TimeSpan.FromSeconds(10));
+            var newest = await pictures.FindAsync(cluster.Head.Id, time.GetUtcNow(), default);
+            return newest?.Until - newest?.Status.At >= TimeSpan.FromMinutes(3);
+        }
+    }
+
     /// <summary>A picture is taken within about a second, on an idle machine; asked until it is there.</summary>
     private async Task<DateTimeOffset> KeptAsync(Func<ClusterStatus, bool> isSo)
     {

@@ -11,7 +11,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
-/// <summary>alerts, and its verbs test, silence and end-silence.</summary>
+/// <summary>alerts, and its verbs test, acknowledge, silence and end-silence.</summary>
 internal static class AlertCommands
 {
     private const int MaxRecipientBytes = 8192;
@@ -19,7 +19,10 @@ internal static class AlertCommands
     private static readonly Option<string> Node = new("--node") { Description = "One node. Default: the cluster.", HelpName = "name" };
 
     public static Command Build() => Session.Run(
-        new Command("alerts", "Show open alerts, silences and deliveries; test or silence alerts.") { Test(), Silence(), EndSilence() },
+        new Command("alerts", "Show open alerts, silences and deliveries; test, acknowledge or silence alerts.")
+        {
+            Test(), Acknowledge(), Silence(), EndSilence(),
+        },
         async session => Print(session, await session.Portal.GetAsync(await session.ClusterAsync() + "/alerts")));
 
     private static Command Test()
@@ -47,6 +50,21 @@ internal static class AlertCommands
         });
     }
 
+    private static Command Acknowledge()
+    {
+        var alert = new Argument<string?>("alert")
+        {
+            Description = "Its kind and subject, such as node-lost:lb1. Default: all open alerts.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command("acknowledge", "Show the others that you have taken an alert on.") { alert, Session.ReasonOption };
+        return Session.Run(command, async session => Print(session, await PostAsync(session, "acknowledge", new()
+        {
+            ["key"] = session.Args.GetValue(alert),
+            ["note"] = session.Args.GetValue(Session.ReasonOption),
+        })));
+    }
+
     private static Command Silence()
     {
         var minutes = Flags.Number("--minutes", "minutes", AlertSilence.MostMinutes, "How long. Default: 60.");
@@ -68,6 +86,12 @@ internal static class AlertCommands
     private static void Print(Session session, JsonNode answer) =>
         session.Printer.Print(answer, () => Lines(CliJson.Read<ClusterAlerts>(answer)));
 
+    private static IEnumerable<string> AcknowledgementLines(ClusterAlert alert)
+    {
+        if (alert.Acknowledgement is { } given)
+            yield return $"{alert.Key} was acknowledged by {given.By} at {Wording.Time(given.At)}. {given.Note}".TrimEnd();
+    }
+
     private static IEnumerable<string> Lines(ClusterAlerts alerts) =>
     [
         .. alerts.Silences.Select(s => $"{s.Node ?? "The cluster"} is silenced by {s.By} until {Wording.Time(s.Until)}. {s.Reason}".Trim()),
@@ -76,6 +100,7 @@ internal static class AlertCommands
             {
                 a.Kind, a.Subject, a.Data.GetValueOrDefault("severity"), a.Silenced ? "silenced" : "firing", Wording.Time(a.OpenedAt),
             })),
+        .. alerts.Open.SelectMany(AcknowledgementLines),
         "",
         .. alerts.Deliveries.Count == 0 ? ["No alert has been sent yet."] : Table.Of(["RECIPIENT", "DELIVERY", "MESSAGE", "ERROR"],
             alerts.Deliveries.Select(d => new[] { d.Recipient, d.State, d.Summary, d.Error })),

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
@@ -17,23 +18,36 @@ internal static class AvailabilityCommand
         var group = new Option<string>("--group") { Description = "Only the VIPs of this group.", HelpName = "name" };
         var service = new Option<string>("--service") { Description = "Only this virtual service.", HelpName = "name" };
         var limit = Flags.Number("--limit", "outages", ClusterAvailability.MostOutages, "How many outages to list. Default: 20.");
-        var command = new Command("availability", "Show what clients got in the last 30 days, and each outage with its cause.")
+        var month = MonthOption.Create();
+        var command = new Command("availability", "Show what clients got in the last 30 days or a month, and why each outage began.")
         {
-            Session.ClusterArgument, group, service, limit,
+            Session.ClusterArgument, group, service, month, limit,
         };
         return Session.Run(command, async session =>
         {
             var most = session.Args.GetValue(limit) ?? ClusterAvailability.UsualOutages;
-            var query = FormattableString.Invariant($"?limit={most}&group={Escaped(group)}&service={Escaped(service)}");
+            var range = session.Args.GetValue(month);
+            var period = MonthOption.Query(range);
+            var query = FormattableString.Invariant($"?limit={most}&group={Escaped(group)}&service={Escaped(service)}{period}");
             var cluster = await session.ClusterAsync();
             var answer = await session.Portal.GetAsync($"{cluster}/availability{query}");
+            if (range is not null)
+                CheckPeriod(CliJson.Read<ClusterAvailability>(answer), range);
+            var reader = new IncidentReader(session.Portal, cluster, most, period);
             List<Incident> incidents = [];
             if (session.Printer.IsTable)
-                incidents = await new IncidentReader(session.Portal, cluster, most).ReadAsync([Escaped(group), Escaped(service)], answer);
+                incidents = await reader.ReadAsync([Escaped(group), Escaped(service)], answer);
             session.Printer.Print(answer, () => Lines(CliJson.Read<ClusterAvailability>(answer), incidents));
 
             string Escaped(Option<string> option) => Uri.EscapeDataString(session.Args.GetValue(option) ?? "");
         });
+    }
+
+    /// <summary>An older portal ignores the period, and its 30 days must not pass for the month.</summary>
+    private static void CheckPeriod(ClusterAvailability history, TimeRange month)
+    {
+        if (history.From < month.From || history.To > month.To)
+            throw new CliException(ExitCode.Failed, "The portal has no record of that month. It keeps three years (0.6: 30 days).");
     }
 
     private static IEnumerable<string> Lines(ClusterAvailability history, List<Incident> outages)

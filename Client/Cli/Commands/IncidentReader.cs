@@ -7,7 +7,8 @@ namespace ClusterPortal.Client.Cli.Commands;
 
 /// <summary>Reads the same incidents as the dashboard, in which services that fail together share a row.</summary>
 /// <param name="most">The limit for each subject.</param>
-internal sealed class IncidentReader(PortalClient portal, string clusterPath, long most)
+/// <param name="period">See <see cref="MonthOption.Query"/>.</param>
+internal sealed class IncidentReader(PortalClient portal, string clusterPath, long most, string period)
 {
     /// <param name="subjects">Escaped names. If all are empty, the whole cluster is read.</param>
     /// <param name="availability">Its outages stand in for the incidents of a portal older than 0.5.0, which has none.</param>
@@ -45,7 +46,7 @@ internal sealed class IncidentReader(PortalClient portal, string clusterPath, lo
         while (incidents.Count < most)
         {
             var limit = Math.Min(most - incidents.Count, IncidentQuery.MostLimit);
-            var path = FormattableString.Invariant($"{clusterPath}/incidents?limit={limit}&subject={subject}{continuation}");
+            var path = FormattableString.Invariant($"{clusterPath}/incidents?limit={limit}&subject={subject}{period}{continuation}");
             var page = CliJson.Read<IncidentPage>(await portal.GetAsync(path));
             incidents.AddRange(page.Incidents);
             if (page.Cursor is null || page.Incidents.Count == 0)

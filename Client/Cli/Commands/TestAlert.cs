@@ -18,7 +18,8 @@ internal sealed record TestAlert(JsonNode Answer, string Outcome)
     {
         var cluster = await session.ClusterAsync();
         var settings = (await session.Portal.GetAsync(cluster + "/topology"))["alerts"];
-        var recipients = Count(settings?["mail"]) + Count(settings?["webhooks"]);
+        var defaults = (await session.Portal.GetAsync(cluster + "/alerts"))["defaultRecipients"];
+        var recipients = Count(settings?["mail"]) + Count(settings?["webhooks"]) + Count(defaults);
         var answer = await session.Portal.PostAsync(cluster + "/alerts/test", new JsonObject());
         if (recipients == 0)
             return new(answer, "No test was sent, because the cluster has no recipient. Add one with: edit --add /alerts/webhooks=URL");

@@ -30,10 +30,6 @@ public sealed partial class YamlEditor : IAsyncDisposable
     [Parameter]
     public EventCallback Typed { get; set; }
 
-    /// <summary>The focus has left the editor.</summary>
-    [Parameter]
-    public EventCallback Left { get; set; }
-
     [Inject]
     private IJSRuntime Script { get; set; } = null!;
 
@@ -45,9 +41,6 @@ public sealed partial class YamlEditor : IAsyncDisposable
         (_shown, Draft.Yaml) = (text, YamlDocument.Read(text));
         return Typed.InvokeAsync();
     }
-
-    [JSInvokable]
-    public Task LeaveAsync() => Left.InvokeAsync();
 
     [JSInvokable]
     public IReadOnlyList<Completion> Complete(int offset) =>

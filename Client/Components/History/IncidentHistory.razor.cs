@@ -73,7 +73,7 @@ public sealed partial class IncidentHistory
     private string FileName(string content, HistoryReport report)
     {
         var first = Zone.Format(report.Periods[0].From, "yyyyMMdd");
-        var last = Zone.Format(report.Periods[^1].From, "yyyyMMdd");
+        var last = Zone.Format(report.Whole.To.AddTicks(-1), "yyyyMMdd");
         return $"{Page.Cluster}-{content}-{first}-{last}.csv";
     }
 

@@ -17,9 +17,12 @@ public sealed partial class ActionDialog
     private FormProblems _names = FormProblems.None;
     private bool _isPlanning;
     private int _asked;
+    private string _why = "";
 
     [Parameter, EditorRequired]
     public ClusterPage Page { get; set; } = null!;
+
+    private OperationRequest WithReason => _request! with { Why = _why.Trim() };
 
     private string? Kind => _request is null ? null : Adviser.IsRelease(_request) ? "release" : _request.Kind;
 
@@ -48,6 +51,7 @@ public sealed partial class ActionDialog
     {
         var (asked, advice) = (++_asked, Adviser.Of(Page.Status!, request, Page.Now));
         (_request, _advice, _review, _error) = (request, advice, null, null);
+        _why = request.Why;
         _isPlanning = OperationRequest.HasPlan(request.Kind);
         if (advice.Grade != Grade.AtOnce)
             _dialog?.Show();
@@ -86,7 +90,7 @@ public sealed partial class ActionDialog
 
     private async Task<PortalError?> StartAsync()
     {
-        var error = (await Page.Portal.Start(Page.Cluster, _request!, _review?.Consent)).Error;
+        var error = (await Page.Portal.Start(Page.Cluster, WithReason, _review?.Consent)).Error;
         if (error?.Code == Codes.ImpactNotAllowed)
         {
             _review = PlanReview.Of(await Page.Portal.PlanAction(Page.Cluster, _request!)) ?? _review;

@@ -39,6 +39,8 @@ public static class CliCommand
         "--seconds", step.Seconds.ToString(CultureInfo.InvariantCulture),
     ]);
 
+    public static string Acknowledge(string cluster, string alert, string note) => Line(cluster, note, ["alerts", "acknowledge", alert]);
+
     public static string Demonstration(string verb, string node) => $"./portal demo {verb} {Quote(node)}";
 
     public static string Delete(string cluster) => Join(["delete", "cluster", cluster, "--force"]);

@@ -4,10 +4,10 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Editing;
 
-/// <summary>A node, group, resource, service or real server. It goes by name, so that it is found again in a newer revision.</summary>
+/// <summary>A node, group, resource, condition, service or real server. It goes by name, to be found again in a newer revision.</summary>
 /// <param name="List">The topology's list that holds it.</param>
 /// <param name="Name">Of a real server: address:port.</param>
-/// <param name="Owner">The group of a resource, or the service of a real server.</param>
+/// <param name="Owner">The group of a resource or condition, or the service of a real server.</param>
 public sealed record TopologyPart(string List, string Name, TopologyPart? Owner = null)
 {
     public static TopologyPart Node(string name) => new("nodes", name);
@@ -15,6 +15,8 @@ public sealed record TopologyPart(string List, string Name, TopologyPart? Owner 
     public static TopologyPart Group(string name) => new("groups", name);
 
     public static TopologyPart Resource(string group, string name) => new("resources", name, Group(group));
+
+    public static TopologyPart Condition(string group, string name) => new("conditions", name, Group(group));
 
     public static TopologyPart Service(string name) => new("virtualServices", name);
 

@@ -17,6 +17,13 @@ public static class IncidentWords
         _ => words.Say("Incident_Outage"),
     };
 
+    public static string Affected(Incident incident, int mostNamed)
+    {
+        var names = incident.Groups.Union(incident.Services, StringComparer.Ordinal).ToList();
+        var first = string.Join(", ", names.Take(mostNamed));
+        return names.Count > mostNamed ? $"{first} (+{Ages.Count(names.Count - mostNamed)})" : first;
+    }
+
     public static string After(this IStringLocalizer words, PrecedingChange? change) => change switch
     {
         null => "",

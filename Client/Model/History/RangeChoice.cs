@@ -5,5 +5,6 @@ public enum RangeChoice
     Day,
     Week,
     Month,
+    LastMonth,
     Dates,
 }

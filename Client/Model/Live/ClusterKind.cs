@@ -17,7 +17,7 @@ public sealed record ClusterKind(string Icon, Phrase Text)
             return new("monitor", new("ClusterKind_Machines", ("n", machines)));
         var services = resources.FindAll(resource => !resource.EndsWithLease && resource is not PrimaryResource);
         if (services.Count == 0)
-            return new("network", new("ClusterKind_Vips", ("n", resources.Count(resource => resource is IpResource))));
+            return OfVips(topology, resources.Count(resource => resource is IpResource));
         return new(IconOf(services[^1]), Phrase.Name(string.Join(", ", services.TakeLast(MostNames).Select(service => service.Name))));
     }
 
@@ -29,4 +29,14 @@ public sealed record ClusterKind(string Icon, Phrase Text)
         CommandResource => "terminal",
         _ => "box",
     };
+
+    /// <summary>The cluster does not start the program behind such VIPs, so only the names of its checks tell what that is.</summary>
+    private static ClusterKind OfVips(ClusterTopology topology, int vips)
+    {
+        var checks = topology.Groups.SelectMany(GroupConditions.Of).Where(condition => condition is not InterfaceCondition)
+            .Select(condition => condition.Name).Distinct(StringComparer.Ordinal).Take(MostNames).ToList();
+        if (checks.Count == 0)
+            return new("network", new("ClusterKind_Vips", ("n", vips)));
+        return new("network", new("ClusterKind_CheckedVips", ("checks", string.Join(", ", checks)), ("n", vips)));
+    }
 }

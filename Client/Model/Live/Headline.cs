@@ -5,7 +5,10 @@ using Microsoft.Extensions.Localization;
 
 namespace ClusterPortal.Client.Model.Live;
 
-/// <summary>The top of a cluster's pages: a move under way, or else the result of a failover, or else the verdict.</summary>
+/// <summary>
+/// The top of a cluster's pages: a move under way, or else the result of a failover, or else the verdict.
+/// The words of a program that has failed come before each of them.
+/// </summary>
 /// <param name="Cause">What to repair first; null: nothing, or the cluster is still moving.</param>
 /// <param name="Move">The finished move that is worth a sentence; null: none.</param>
 public sealed record Headline(string Grade, string Title, string Text, RootCause? Cause, FailoverStory? Move)
@@ -25,6 +28,8 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
     {
         ArgumentNullException.ThrowIfNull(view);
         var headline = OfState(view, now, words);
+        if (QuotedCause.Of(view) is { } quoted)
+            headline = LedBy(quoted, headline, view, words);
         return headline with { Text = $"{Drill(view, words)} {headline.Text}".TrimStart() };
     }
 
@@ -38,6 +43,21 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         { DowntimeMs: { } estimated } => words.Say("Move_Estimate", ("time", words.Downtime(estimated))),
         _ => "",
     };
+
+    /// <summary>A failing resource or check takes the cluster through restarts, moves and outages. The title stays meanwhile.</summary>
+    private static string? TitleOf(ClusterProblem root, IStringLocalizer words) => root.Code switch
+    {
+        ProblemCode.GroupFailed => words.Say("Headline_ResourceFails", ("what", root.Data.GetValueOrDefault("resource", root.Subject))),
+        ProblemCode.ConditionFailed => words.Say("Headline_ConditionFails", ("what", root.Data["condition"])),
+        _ => null,
+    };
+
+    private static Headline LedBy(QuotedCause cause, Headline state, ClusterView view, IStringLocalizer words)
+    {
+        var consequence = cause.RepeatsVerdict ? Clients(view, words) : state.Text;
+        var text = ServerNames.Of(view.Status.Topology).AddTo(Phrasebook.Tell(cause.Before(consequence)));
+        return state with { Title = TitleOf(cause.Problem, words) ?? state.Title, Text = text };
+    }
 
     /// <summary>A drill that was started on a node has no name.</summary>
     private static string Drill(ClusterView view, IStringLocalizer words)

@@ -77,6 +77,7 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
             Subject = node,
             Vips = [.. _view.AddressesOn(name)],
             Groups = [.. groups.Where(group => Owns(name, group) && !HasVip(group)).Select(group => group.Name)],
+            Checks = NodeCheck.On(_view, name),
             Rate = directed.Sum(service => service.Rate / service.Sources.Count),
             Sources = flows.Count > 0 ? [new(ClientsKey, flows.Max())] : [],
         };

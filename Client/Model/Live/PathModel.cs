@@ -49,6 +49,9 @@ public sealed record PathBox(string Key, Phrase Title, BoxState State, BoxSize S
     /// <value>The groups without a VIP that a node runs.</value>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
+    /// <value>What a node checks, the worst first.</value>
+    public IReadOnlyList<NodeCheck> Checks { get; init; } = [];
+
     /// <value>New connections a second.</value>
     public double Rate { get; init; }
 

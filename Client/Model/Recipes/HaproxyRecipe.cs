@@ -20,8 +20,8 @@ public sealed class HaproxyRecipe : Recipe
     {
         // Even a 404 shows that the proxy is not hung.
         PortCondition kind = answers.Get(Check).Length > 0
-            ? new HttpCondition { Name = "proxy-answers", Request = answers.Get(Health), Statuses = "200-499" }
-            : new TcpCondition { Name = "proxy-listens" };
+            ? new HttpCondition { Name = "haproxy", Request = answers.Get(Health), Statuses = "200-499" }
+            : new TcpCondition { Name = "haproxy" };
         var running = kind with { Port = Number(answers.Get(Port)), Fall = 2 };
         var check = answers.Get(Check) is { Length: > 0 } path ? PageCheck(path) : DefaultClientChecks.Connect;
         var proxy = new Group { Name = "proxy", Resources = [Vip(answers)], Conditions = [running], MoveWhenNotServed = true };

@@ -8,6 +8,8 @@ namespace ClusterPortal.Client.Model.Services;
 /// <param name="selected">The ticked servers, as address:port. A server is unticked when its action has begun.</param>
 internal sealed class DrainSeries(string kind, ServiceRow service, HashSet<string> selected)
 {
+    public string Why { get; init; } = "";
+
     public List<ServerRow> Servers =>
         [.. service.Servers.Where(server => selected.Contains(server.Remote) && server.Drain == (kind == OperationKind.Undrain))];
 
@@ -40,5 +42,5 @@ internal sealed class DrainSeries(string kind, ServiceRow service, HashSet<strin
         return null;
     }
 
-    private OperationRequest Request(ServerRow server) => new(kind, Service: service.Name, RealServer: server.Remote);
+    private OperationRequest Request(ServerRow server) => new(kind, Service: service.Name, RealServer: server.Remote, Why: Why);
 }

@@ -46,7 +46,8 @@ internal sealed partial class StatusView
         var move = _view.LeadingMove;
         var title = move is null ? Wording.Title(Verdict) : Wording.Title(move);
         yield return $"Cluster {_status.Cluster.Name}, revision {_status.Cluster.Revision}: {title}";
-        yield return move is null ? Wording.Sentence(Verdict) : $"Clients may get no answer until group {move.Group} has moved.";
+        var state = move is null ? Wording.Sentence(Verdict) : $"Clients may get no answer until group {move.Group} has moved.";
+        yield return Wording.CauseFirst(_view, state);
         if (_view.Quorum is { } quorum)
         {
             yield return $"Quorum: {(quorum.Quorate ? "yes" : "NO")} ({quorum.Votes} of {quorum.VotesTotal} votes, "

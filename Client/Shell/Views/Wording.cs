@@ -35,6 +35,14 @@ internal static class Wording
         + (verdict.Data.ContainsKey("held") ? " " + Say("VerdictHeld", variant: null, verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
 
+    /// <summary>A sentence about the cluster's state, after the words of the program whose failure has led to it.</summary>
+    public static string CauseFirst(ClusterView view, string state)
+    {
+        if (QuotedCause.Of(view) is not { } cause)
+            return state;
+        return cause.Before(cause.RepeatsVerdict ? "" : state).ReplaceLineEndings(" ");
+    }
+
     public static string Outcome(ClientOutcome one) =>
         $"{one.Seen.Service ?? one.Seen.Address} {ServedView.Word(one.State)}: {one.Message}"
         + (one is { Seen.Service: null, Addresses: > 1 } ? $" (the worst of {one.Addresses} VIPs of {one.Seen.Group})" : "");

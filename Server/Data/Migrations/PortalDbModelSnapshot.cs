@@ -205,6 +205,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("boolean")
                         .HasColumnName("silenced");
 
+                    b.Property<string>("Acknowledgement")
+                        .HasColumnType("text")
+                        .HasColumnName("acknowledgement");
+
                     b.HasKey("ClusterId", "Kind", "Subject")
                         .HasName("pk_alerts");
 
@@ -234,6 +238,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .IsRequired()
                         .HasColumnType("text")
                         .HasColumnName("who");
+
+                    b.Property<DateTimeOffset?>("Since")
+                        .HasColumnType("timestamp with time zone")
+                        .HasColumnName("since");
 
                     b.HasKey("ClusterId", "Node")
                         .HasName("pk_alert_silences");
@@ -819,6 +827,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .IsRequired()
                         .HasColumnType("bytea")
                         .HasColumnName("content");
+
+                    b.Property<DateTimeOffset?>("Until")
+                        .HasColumnType("timestamp with time zone")
+                        .HasColumnName("until");
 
                     b.HasKey("ClusterId", "At")
                         .HasName("pk_pictures");

@@ -10,7 +10,8 @@ namespace ClusterPortal.Server.Live.Availability;
 /// gaps, because a failover may change which one that is.
 /// </summary>
 public sealed partial class AvailabilityRecorder(
-    AvailabilityStore store, LiveClusters live, Database database, TimeProvider time, ILogger<AvailabilityRecorder> log) : BackgroundService
+    AvailabilityStore store, TimelineStore timelines, LiveClusters live, Database database, TimeProvider time,
+    ILogger<AvailabilityRecorder> log) : BackgroundService
 {
     /// <summary>Beyond so many spans that the database has not taken, the portal stops watching.</summary>
     private const int MostUnsaved = 200_000;
@@ -67,6 +68,7 @@ public sealed partial class AvailabilityRecorder(
         {
             // Outages first: a served span may cover one.
             await store.SaveAsync(_unsaved.Values.OrderBy(span => span.State != ServedState.NotServed), cancellationToken);
+            await timelines.SaveAsync(_unsaved.Values, cancellationToken);
             _unsaved.Clear();
         }
         catch (Exception e) when (Database.IsAway(e) || e is Npgsql.PostgresException)

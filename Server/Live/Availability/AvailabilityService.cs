@@ -10,9 +10,10 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
 {
     /// <param name="only">Empty: all of the topology.</param>
     /// <param name="limit">Of each one's outages.</param>
-    /// <param name="at">The end of the range; null or in the future: now.</param>
+    /// <param name="from">Null: 30 days before the end.</param>
+    /// <param name="to">Null or in the future: now.</param>
     public async Task<Answer<ClusterAvailability>> ReadAsync(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> only,
-        int limit, DateTimeOffset? at, CancellationToken cancellationToken)
+        int limit, DateTimeOffset? from, DateTimeOffset? to, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(only);
         if (live.Find(cluster) is not { Head: var head } there)
@@ -23,8 +24,11 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
                 $"limit must be from 0 to {ClusterAvailability.MostOutages} outages.");
         }
 
+        if (from > to)
+            return KeptHistory.Backwards<ClusterAvailability>();
+
         // The topology of a past time may have had others.
-        if (at is null && only.Except(SubjectsOf(head.Topology)).FirstOrDefault() is (var kind, { } name))
+        if (to is null && only.Except(SubjectsOf(head.Topology)).FirstOrDefault() is (var kind, { } name))
         {
             return Answers.Not<ClusterAvailability>(Codes.NotFound, kind == SubjectKind.Service
                 ? (Sentence)$"Cluster \"{cluster}\" has no virtual service named \"{name}\"."
@@ -32,8 +36,8 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
         }
 
         var (subjects, now) = (only.Count > 0 ? only : SubjectsOf(head.Topology), time.GetUtcNow());
-        var (range, down) = (Until(at, now), Down(there, now));
-        var spans = await SpansAsync(there, subjects, cancellationToken);
+        var (range, down) = (KeptHistory.Between(from, to, now), Down(there, now));
+        var spans = await SpansAsync(there, subjects, range, cancellationToken);
         var sums = subjects.Select(one => AvailabilitySum.Of(one, [.. spans[one]], range, down.Contains(one))).ToList();
         var preceding = await changes.BeforeAsync(
             head.Id, sums.SelectMany(sum => sum.Outages.Take(limit)).Select(outage => outage.StartedAt), cancellationToken);
@@ -47,21 +51,15 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
         };
     }
 
-    /// <summary>For each subject, in their order, how each of the periods was spent.</summary>
+    /// <summary>For each subject, in their order, how each of the periods was spent. The periods are in order.</summary>
     internal async Task<List<IReadOnlyList<ServedTime>>> ByPeriodAsync(LiveCluster cluster,
         IReadOnlyList<(SubjectKind Kind, string Name)> subjects, IReadOnlyList<TimeRange> periods, CancellationToken cancellationToken)
     {
-        var spans = await SpansAsync(cluster, subjects, cancellationToken);
         var now = time.GetUtcNow();
-        var kept = Until(at: null, now);
+        var kept = KeptHistory.Between(periods[0].From.AddDays(-1), periods[^1].To.AddDays(1), now); // a gap may cross the edge
+        var spans = await SpansAsync(cluster, subjects, kept, cancellationToken);
         var down = Down(cluster, now);
         return [.. subjects.Select(subject => AvailabilitySum.ByPeriod([.. spans[subject]], kept, down.Contains(subject), periods))];
-    }
-
-    internal static TimeRange Until(DateTimeOffset? at, DateTimeOffset now)
-    {
-        var from = now.AddDays(-ClusterAvailability.Days);
-        return new(from, at < from ? from : at < now ? at.Value.ToUniversalTime() : now);
     }
 
     internal static HashSet<(SubjectKind Kind, string Name)> Down(LiveCluster cluster, DateTimeOffset now) =>
@@ -73,9 +71,9 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
         cause with { Message = cluster.Redactor.Clean(cause.Message) };
 
     private async Task<ILookup<(SubjectKind Kind, string Name), AvailabilitySpan>> SpansAsync(
-        LiveCluster cluster, IEnumerable<(SubjectKind Kind, string Name)> subjects, CancellationToken cancellationToken)
+        LiveCluster cluster, IEnumerable<(SubjectKind Kind, string Name)> subjects, TimeRange range, CancellationToken cancellationToken)
     {
-        var stored = await store.ReadAsync(cluster.Head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], cancellationToken);
+        var stored = await store.ReadAsync(cluster.Head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], range, cancellationToken);
         return EventGaps.WithNewest(stored, cluster, time.GetUtcNow()).ToLookup(span => span.KindAndName);
     }
 

@@ -2,6 +2,7 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live.Availability;
@@ -65,9 +66,18 @@ internal sealed class EventGaps
     private static OutageCause CauseOf(Arrival arrival)
     {
         if (arrival.Pause is not { } pause)
-            return CauseOf(arrival.Story);
+            return WithFailedCondition(CauseOf(arrival.Story), arrival);
         var message = Sentence.Text(pause.Describe());
         return arrival.WasOnlyPaused ? new(EventKind.NetworkPaused, message) : CauseOf(arrival.Story) with { Message = message };
+    }
+
+    private static OutageCause WithFailedCondition(OutageCause move, Arrival arrival)
+    {
+        if (arrival.FailedCondition is not { } failed)
+            return move;
+        var detail = Sentence.Reported(failed.Said("detail"));
+        var words = Sentence.Text($"Condition {failed.Said("condition")} of {arrival.Story.Group} fails on {failed.Node}: {detail}");
+        return move with { Message = Sentence.Text(Paragraph.Of([words, move.Message])) };
     }
 
     /// <summary>How far a node's clock is behind the portal's.</summary>
@@ -121,6 +131,8 @@ internal sealed class EventGaps
         var ms = story.DowntimeMs ?? 0;
         if (story.Cause == OrderCause.FirstStart || Downtime.MayBeOnPurpose(story.Cause, story.From == story.To, ms))
             return [];
+        var shown = status.Failovers.FirstOrDefault(one => one.Id == story.Id && one.Group == story.Group);
+        var timeline = story with { Finished = true, Candidates = shown?.Candidates ?? [] };
         return Spans(status, arrival.Started, arrival.GapEnded ?? arrival.Started, ms, CauseOf(arrival),
             [(SubjectKind.Group, group.Name), .. Services(topology, group).Select(service => (SubjectKind.Service, service.Name))])
             .Select(span => span with
@@ -128,6 +140,7 @@ internal sealed class EventGaps
                 IsMeasured = story.ClientGapMs is not null,
                 DowntimeBound = story.DowntimeBound,
                 FailoverId = arrival.WasOnlyPaused ? null : story.Id,
+                Timeline = arrival.WasOnlyPaused ? null : timeline,
             });
     }
 
@@ -137,7 +150,7 @@ internal sealed class EventGaps
     {
         var behind = Behind(status, source.Node);
         var agoMs = (status.At - source.At - behind).TotalMilliseconds - (((double)end.Order - source.Order) / 1_000);
-        var keptMs = TimeSpan.FromDays(ClusterAvailability.Days).TotalMilliseconds;
+        var keptMs = TimeSpan.FromDays(ClusterAvailability.KeptDays).TotalMilliseconds;
         if (ms is not >= 0 || agoMs > keptMs || source.Order <= 0)
             return [];
         var to = status.At.AddMilliseconds(-Math.Max(0, agoMs));

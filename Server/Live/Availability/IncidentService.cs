@@ -15,6 +15,8 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         if (query.Limit is < 1 or > IncidentQuery.MostLimit)
             return Answers.Invalid<IncidentPage>("/limit", "out-of-range",
                 $"limit must be from 1 to {IncidentQuery.MostLimit} incidents.");
+        if (query.From > query.At)
+            return KeptHistory.Backwards<IncidentPage>();
         var before = long.MaxValue;
         if (query.Cursor is { Length: > 0 } cursor && !long.TryParse(cursor, CultureInfo.InvariantCulture, out before))
             return Answers.Invalid<IncidentPage>("/cursor", "out-of-range", $"cursor must come from the previous page of incidents.");
@@ -24,29 +26,33 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
     /// <summary>A pause of the network has ended by itself, so undoing a change would mend nothing.</summary>
     internal static bool MayFollowChange(OutageCause cause) => cause.Code != EventKind.NetworkPaused;
 
-    /// <summary>All that are kept, newest first. Pass those that a user gets through <see cref="ExplainAsync"/>.</summary>
+    /// <summary>Those of a range, newest first. Pass those that a user gets through <see cref="ExplainAsync"/>.</summary>
     /// <param name="subject">The name of a group or virtual service; empty for all.</param>
+    /// <param name="at">Only what had happened by then; null: all.</param>
     internal async Task<List<Incident>> ListAsync(
-        LiveCluster cluster, string subject, DateTimeOffset? at, CancellationToken cancellationToken)
+        LiveCluster cluster, string subject, TimeRange range, DateTimeOffset? at, CancellationToken cancellationToken)
     {
         // Gaps that are cut off at a past moment would be joined differently, so they are joined first.
-        var all = Incidents.Shared(await OfEachSubjectAsync(cluster, subject, at, cancellationToken));
+        var all = Incidents.Shared(await OfEachSubjectAsync(cluster, subject, range, at, cancellationToken));
         return all.ConvertAll(one => one.EndedAt >= at ? one with { EndedAt = null } : one);
     }
 
+    /// <summary>Those that reach into a range, each with all its downtime, and others near it.</summary>
+    internal Task<List<Incident>> AroundAsync(
+        LiveCluster cluster, string subject, TimeRange range, DateTimeOffset? at, CancellationToken cancellationToken) =>
+        ListAsync(cluster, subject, KeptHistory.Around(range, time.GetUtcNow()), at, cancellationToken);
+
     /// <summary>The incidents of each group and service, before those that began together are joined.</summary>
     internal async Task<List<Incident>> OfEachSubjectAsync(
-        LiveCluster cluster, string subject, DateTimeOffset? at, CancellationToken cancellationToken)
+        LiveCluster cluster, string subject, TimeRange range, DateTimeOffset? at, CancellationToken cancellationToken)
     {
-        var stored = await store.OutagesAsync(cluster.Head.Id, cancellationToken);
-        var now = time.GetUtcNow();
-        var spans = EventGaps.WithNewest(stored, cluster, now);
-        var range = AvailabilityService.Until(at: null, now);
-        var until = AvailabilityService.Until(at, now).To;
-        var down = AvailabilityService.Down(cluster, now);
+        var stored = await store.OutagesAsync(cluster.Head.Id, range, cancellationToken);
+        var spans = EventGaps.WithNewest(stored, cluster, time.GetUtcNow());
+        var until = at < range.To ? at.Value : range.To;
+        var down = AvailabilityService.Down(cluster, time.GetUtcNow());
         return [.. spans.GroupBy(span => span.KindAndName)
             .Where(own => subject.Length == 0 || own.Key.Name == subject)
-            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), now, until))
+            .SelectMany(own => Incidents.Of(own.Key, CountedSpans.Of([.. own], range, down.Contains(own.Key)), range.To, until))
             .Where(one => one.StartedAt < until)];
     }
 
@@ -64,7 +70,10 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
 
     private async Task<IncidentPage> PageAsync(LiveCluster cluster, IncidentQuery query, long before, CancellationToken cancellationToken)
     {
-        var all = await ListAsync(cluster, query.Subject ?? "", query.At, cancellationToken);
+        var now = time.GetUtcNow();
+        var asked = KeptHistory.Between(query.From, query.At, now);
+        var read = asked with { To = KeptHistory.Around(asked, now).To };
+        var all = await ListAsync(cluster, query.Subject ?? "", read, query.At, cancellationToken);
         var rest = all.FindAll(one => one.Planned == (query.Planned ?? one.Planned) && Incidents.Place(one) < before);
         var page = await ExplainAsync(cluster, [.. rest.Take(query.Limit)], cancellationToken);
         var cursor = rest.Count > page.Count ? Incidents.Place(page[^1]).ToString(CultureInfo.InvariantCulture) : null;

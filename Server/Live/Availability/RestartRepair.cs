@@ -10,14 +10,15 @@ namespace ClusterPortal.Server.Live.Availability;
 /// backup can bring such records back.
 /// </summary>
 internal sealed partial class RestartRepair(
-    AvailabilityStore store, EventStore events, RevisionStore revisions, LiveClusters live, ILogger<RestartRepair> log) : BackgroundService
+    AvailabilityStore store, EventStore events, RevisionStore revisions, LiveClusters live, TimeProvider time, ILogger<RestartRepair> log)
+    : BackgroundService
 {
     /// <summary>Groups that move together are told from one reading of the events, which goes on for so long after them.</summary>
     private const long TogetherMicroseconds = 60_000_000;
 
     internal async Task RepairAsync(ClusterHead cluster, CancellationToken cancellationToken)
     {
-        var outages = await store.OutagesAsync(cluster.Id, cancellationToken);
+        var outages = await store.OutagesAsync(cluster.Id, KeptHistory.All(time.GetUtcNow()), cancellationToken);
         var suspects = outages.Where(MayBeWrong).ToLookup(span => -span.Id);
         if (suspects.Count == 0)
             return;

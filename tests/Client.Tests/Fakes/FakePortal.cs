@@ -8,7 +8,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Client.Tests.Fakes;
 
 /// <summary>A portal without a portal: answers what it was given, remembers what it was asked, pushes through channels.</summary>
-public sealed class FakePortal : IPortal
+public sealed partial class FakePortal : IPortal
 {
     private readonly Channel<IReadOnlyList<ClusterSummary>> _clusters = Channel.CreateUnbounded<IReadOnlyList<ClusterSummary>>();
     private readonly Channel<ClusterStatus> _cluster = Channel.CreateUnbounded<ClusterStatus>();
@@ -223,7 +223,7 @@ public sealed class FakePortal : IPortal
 
     public Task<Answer<ClusterOperation>> Start(
         string cluster, OperationRequest request, string? accept, CancellationToken cancellationToken = default) =>
-        Within(accept, $"start {request.Kind} {cluster} {request.Node ?? request.Group ?? request.Service ?? request.Target}", Operation(request.Kind, request.Node ?? request.Group ?? request.Service ?? cluster));
+        Within(accept, $"start {(LastRequest = request).Kind} {cluster} {request.Node ?? request.Group ?? request.Service ?? request.Target}", Operation(request.Kind, request.Node ?? request.Group ?? request.Service ?? cluster));
 
     public Task<Answer<TopologyPlan>> PlanCancel(string cluster, Guid operation, CancellationToken cancellationToken = default) =>
         ActionPlan;

@@ -43,6 +43,7 @@ public sealed class SamplePortal : IAsyncDisposable
         app.UseAntiforgery();
         app.MapStaticAssets();
         app.MapManualImages();
+        app.MapGet("/api/v1/me", () => "ada"); // an open page asks whether its session still holds
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
         await app.StartAsync();
         return new SamplePortal(app);

@@ -38,10 +38,22 @@ public static class Showcase
         portal.Others.AddRange(
             [Anycast(), Named(SamplesShapes.Pair(), "pair"), Named(SamplesShapes.Database(), "database"),
                 Named(SamplesShapes.Wide(), "wide"), Named(SamplesShapes.WebOnNfs(), "intranet"), Named(SamplesShapes.Machines(), "kvm")]);
+        portal.Others.Add(Acknowledged(Named(SamplesChecked.Pair(failing: "lb2"), "proxy")));
+        portal.Defaults = new(["ops@example.net", "https://chat.example.net/***"], IsChinese: false, Version: 1);
         portal.History.AddRange([Check(7, EventKind.CheckFailed), Check(6.5, EventKind.CheckRecovered), Check(0.03, EventKind.CheckFailed)]);
         portal.History.Add(Samples.Event(-2_000, "lvs-master", EventKind.TableDrift, EventSeverity.Warning, ("what", "192.168.2.254:80, server 192.168.2.252:80: is missing")) with { At = Samples.Now.AddMinutes(-9) });
         portal.History.AddRange(Enumerable.Range(1, ManyEvents).Select(i => Samples.Events()[i % 5] with { Id = -i, At = Samples.Now.AddSeconds(-60 - (i * 7)) }));
         return portal;
+    }
+
+    private static ClusterStatus Acknowledged(ClusterStatus status)
+    {
+        var data = new Dictionary<string, string> { ["reason"] = "node-lost", ["subject"] = "lb2", ["severity"] = "warning" };
+        var alert = new ClusterAlert(ProblemCode.NodeLost, "lb2", Samples.Now.AddMinutes(-9), data)
+        {
+            Acknowledgement = new("ada", Samples.Now.AddMinutes(-5), "I am correcting haproxy.cfg"),
+        };
+        return status with { Alerts = new([alert], []) };
     }
 
     /// <summary>Somebody is at work with ipvsadm.</summary>

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Tests.Fakes;
 using Microsoft.Playwright;
 
 namespace ClusterPortal.EndToEnd.Tests.Look;
@@ -12,6 +13,9 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
     [
         new("overview", "/"),
         new("overview-past", "/?at=2026-11-21T14:03:48Z"),
+        new("find", "/", FindServerAsync),
+        new("map-checked", "/clusters/proxy/map"),
+        new("acknowledge", "/clusters/proxy/alerting", page => OpenDialogAsync(page, "main ul button")),
         new("map", Pair + "map"),
         new("problems", Pair + "map#problems", ReopenProblemsAsync),
         new("map-split", "/clusters/split/map"),
@@ -48,6 +52,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("failover", Pair + "failover"),
         new("failover-compared", Pair + "failover", CompareAsync),
         new("failover-none", "/clusters/fresh/failover"),
+        new("incident", Pair + $"incidents/{Samples.Story().StartedAt.ToUnixTimeMilliseconds()}"),
         new("events", Pair + "events"),
         new("operations", Pair + "operations"),
         new("what-if", Pair + "what-if", page => page.Locator(".matrix button").First.ClickAsync()),
@@ -108,6 +113,13 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         if (await page.Locator("button.menu").IsVisibleAsync())
             await page.Locator("button.menu").ClickAsync();
         await page.Locator("[popovertarget=account]").ClickAsync();
+    }
+
+    private static async Task FindServerAsync(IPage page)
+    {
+        await page.Keyboard.TypeAsync("/192.168.2.253");
+        await Assertions.Expect(page.Locator("#search input")).ToHaveValueAsync("192.168.2.253");
+        await Assertions.Expect(page.Locator("#search li").First).ToContainTextAsync("192.168.2.253");
     }
 
     /// <summary>With the keyboard alone.</summary>

@@ -5,7 +5,11 @@ namespace ClusterPortal.Server.Tests.Alerting;
 
 internal sealed class PlainWording : IAlertWording
 {
-    public string English(ClusterEvent happened) => happened.Kind;
+    public IAlertWording Chinese => this;
+
+    public string Describe(ClusterEvent happened) => happened.Kind;
+
+    public string Translate(string message) => message;
 
     public string Cause(FailoverStory story) => story.Cause;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Server.Tests.Cli;
 using ClusterPortal.Shared.Contracts;
@@ -62,7 +63,7 @@ public sealed class AvailabilityHistoryTests(PortalFixture portal)
 
         await store.SaveAsync([gap with { Cause = new(OutageCause.Failover, "restarted"), FailoverId = 1 }], default);
         await store.SaveAsync([gap with { Cause = new(EventKind.NetworkPaused, Sentence.Text(pause.Describe())) }], default);
-        var stored = Assert.Single(await store.OutagesAsync(gap.ClusterId, default));
+        var stored = Assert.Single(await store.OutagesAsync(gap.ClusterId, KeptHistory.All(now), default));
         Assert.Equal(("The network paused for 4 s. Nothing moved.", null), (stored.Cause!.Message, stored.FailoverId));
     }
 
@@ -84,7 +85,7 @@ public sealed class AvailabilityHistoryTests(PortalFixture portal)
         await store.SaveAsync(gaps.Select(gap => gap with { From = gap.From.AddHours(1), To = gap.To.AddHours(1) }), default);
 
         await store.ForgetAsync(now.AddDays(-30), 100, 100, default);
-        Assert.Equal(31, (await store.ReadAsync(served.ClusterId, [served.Subject], default)).Count);
+        Assert.Equal(31, (await store.ReadAsync(served.ClusterId, [served.Subject], KeptHistory.All(now), default)).Count);
         await store.ForgetAsync(now.AddDays(-30), 100, mostPerCluster: 20, default);
         Assert.Equal(new((10 * 86_400_000) - 10_000, 9_000, 0), (await ReadAsync(portal)).Total);
         using var admin = portal.Admin();

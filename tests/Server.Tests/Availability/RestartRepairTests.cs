@@ -124,7 +124,8 @@ public sealed class RestartRepairTests(PortalFixture portal)
 
     private async Task<List<AvailabilitySpan>> MovesAsync()
     {
-        var outages = await portal.Services.GetRequiredService<AvailabilityStore>().OutagesAsync(Head.Id, default);
+        var always = new TimeRange(DateTimeOffset.UnixEpoch, DateTimeOffset.UtcNow.AddYears(1));
+        var outages = await portal.Services.GetRequiredService<AvailabilityStore>().OutagesAsync(Head.Id, always, default);
         return [.. outages.Where(span => span.IsFromEvents).OrderBy(span => span.Id)];
     }
 

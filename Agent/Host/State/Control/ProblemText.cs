@@ -18,7 +18,8 @@ internal static class ProblemText
         var problem =
             view.Problems.FirstOrDefault(p => reason == "group-nowhere" ? p.Code is ProblemCode.GroupDown or ProblemCode.GroupBlocked
             : p.Code == reason && reason is ProblemCode.AgentAway or ProblemCode.RevisionUnknown or ProblemCode.Observing);
-        return $"{Wording.Title(view.Verdict)}. {problem?.Message ?? Wording.Sentence(view.Verdict)}";
+        var state = problem?.Message ?? Wording.Sentence(view.Verdict);
+        return $"{Wording.Title(view.Verdict)}. {Wording.CauseFirst(view, state)}";
     }
 
     /// <summary>The remedies that the coordinator names are printed with its plan, and minor warnings with their node.</summary>

@@ -15,6 +15,7 @@ public static class PartForms
             "nodes" => new EditNodeForm(words, topology, part),
             "groups" => new GroupForm(words, topology, part),
             "resources" => new EditResourceForm(words, topology, part),
+            "conditions" => new ConditionForm(words, topology, part),
             "virtualServices" => new EditServiceForm(words, topology, part),
             _ => new ServerForm(words, topology, part),
         };

@@ -1,0 +1,9 @@
+namespace ClusterPortal.Client.Model.Fleet;
+
+public enum ClusterOrder
+{
+    WorstFirst,
+    Name,
+    Address,
+    Nodes,
+}
