@@ -114,7 +114,7 @@ public static class ProblemCode
     /// <manual severity="warning" subject="path" details="quorum.md#heartbeat-paths"/>
     public const string PathDown = "path-down";
 
-    /// <summary>The test of the device fails on every node that runs it.</summary>
+    /// <summary>The test of the device fails on every node that runs it, or on the node that would have to use it.</summary>
     /// <manual severity="warning" subject="fence device" details="fencing.md#device-checks"/>
     public const string FenceDeviceDown = "fence-device-down";
 

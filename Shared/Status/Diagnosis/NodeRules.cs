@@ -7,7 +7,7 @@ using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
-/// <summary>Nodes that are missing from the cluster or take no groups, and the paths and fence devices between them.</summary>
+/// <summary>Nodes that are missing from the cluster or take no groups, and the paths between them.</summary>
 internal static class NodeRules
 {
     public static IEnumerable<Finding> Of(ClusterView view)
@@ -20,7 +20,7 @@ internal static class NodeRules
         [
             .. nodes.SelectMany(node => Absent(view, node, partition) is { } absent ? [absent] : Unavailable(view, node, excluded)),
             .. Paths(view),
-            .. FenceDevices(view),
+            .. FenceRules.Of(view),
             .. PingGroups(view, excluded),
             .. view.Reports.SelectMany(Host),
         ];
@@ -212,13 +212,4 @@ internal static class NodeRules
         select new Finding(ProblemCode.HostUnready, Warning, SubjectKind.Node, report.Node,
             $"A check of the host {report.Node} has failed: {KeyedText.OrLegacy(check.Detail)}", ProblemRemedies.PrepareHost)
         { Item = check.Check };
-
-    private static IEnumerable<Finding> FenceDevices(ClusterView view) =>
-        from tests in view.Deciding.SelectMany(r => r.FenceDevices.Select(test => (r.Node, test.Device, test.Ok, test.Detail)))
-            .GroupBy(test => test.Device, StringComparer.Ordinal)
-        where tests.All(test => !test.Ok) && view.Status.Topology.FenceDevices.Any(declared => declared.Name == tests.Key)
-        select new Finding(ProblemCode.FenceDeviceDown, Warning, SubjectKind.FenceDevice, tests.Key,
-            $"The fence device {tests.Key} works from no node: {KeyedText.OrLegacy(tests.First().Detail)}",
-            ProblemRemedies.CheckFenceDevice)
-        { Nodes = [.. tests.Select(test => test.Node)] };
 }

@@ -1,0 +1,43 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Fence devices that would fail when they are needed.</summary>
+internal static class FenceRules
+{
+    public static IEnumerable<Finding> Of(ClusterView view) =>
+        view.Status.Topology.FenceDevices.Select(device => Of(view, device)).OfType<Finding>();
+
+    private static Finding? Of(ClusterView view, FenceDevice device)
+    {
+        var tests = view.Deciding.SelectMany(report => report.FenceDevices, (report, test) => (report.Node, Result: test))
+            .Where(test => test.Result.Device == device.Name).ToList();
+        var failed = tests.FindAll(test => !test.Result.Ok);
+        if (failed.Count == 0)
+            return null;
+        if (failed.Count == tests.Count)
+        {
+            return Down(device, [.. failed.Select(test => test.Node)],
+                $"The fence device {device.Name} works from no node: {KeyedText.OrLegacy(failed[0].Result.Detail)}");
+        }
+
+        var needed =
+            from target in device.Nodes
+            join test in failed on FencerOf(view, target) equals test.Node
+            select Down(device, [test.Node], $"{test.Node} would have to fence {target}, but the fence device {device.Name} "
+                + $"does not work from there: {KeyedText.OrLegacy(test.Result.Detail)}");
+        return needed.FirstOrDefault();
+    }
+
+    /// <summary>Only the coordinator fences a lost node. That is the remaining member with the highest priority.</summary>
+    private static string? FencerOf(ClusterView view, string target) => view.Status.Topology.Nodes
+        .Where(node => node.Name != target && view.Deciding.Any(report => report.Node == node.Name))
+        .OrderByDescending(node => node.Priority).ThenBy(node => node.Name, StringComparer.Ordinal).FirstOrDefault()?.Name;
+
+    private static Finding Down(FenceDevice device, IReadOnlyList<string> nodes, Sentence message) =>
+        new(ProblemCode.FenceDeviceDown, ProblemSeverity.Warning, SubjectKind.FenceDevice, device.Name, message,
+            ProblemRemedies.CheckFenceDevice)
+        { Nodes = nodes };
+}
