@@ -14,5 +14,8 @@ public sealed record PortTest(string Group, string Node, int Port, TestFailure? 
     /// <value>True: the group's start may open the port, so the failure counts only because the test has passed before.</value>
     public bool? MayOpenLater { get; init; }
 
+    /// <value>The end of the certificate that a passing test was shown; null: none.</value>
+    public DateTimeOffset? CertificateEnds { get; init; }
+
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 }

@@ -60,8 +60,9 @@ internal static class ProblemRemedies
         $"Drain {servers}, and run \"self-test\". Check its route to the clients, its gateway and its firewall.";
 
     public static Sentence AnswerAtVip(string group) =>
-        $"Let the service listen on the VIP, reply from it and admit its clients, and open its port. If a firewall keeps out only the "
-        + $"nodes, run \"cleanup {group}\". If clients use another port, or the service refuses only the nodes, set \"clientCheck\".";
+        $"On every node, let the service listen on the VIP, reply from it and admit its clients, and open its port. If a firewall keeps "
+        + $"out only the nodes, run \"cleanup {group}\". If clients use another port, or the service refuses only the nodes, set "
+        + $"\"clientCheck\".";
 
     public static Sentence OpenPort(string group) =>
         $"Open the port in the firewall of each node that may hold the VIP, and let the service listen on the VIP. If clients use another "
@@ -223,9 +224,10 @@ internal static class ProblemRemedies
         $"Open that port in the standby's firewall, and make the rule permanent. If the group's start opens it, run cleanup.";
 
     internal static Sentence RepairStandbyService =>
-        $"Compare the standby's firewall and its service's addresses, ports and certificate with the owner's.";
+        $"Compare the standby's firewall and its service's addresses, ports, access rules and certificate with the owner's.";
 
-    internal static Sentence GrantCapability(string nodes) => $"Start the agent on {nodes} with that capability.";
+    internal static Sentence GrantCapability(string nodes) =>
+        $"Give the agent on {nodes} that capability. Then restart its container, or run \"systemctl restart clusterportal-agent\".";
 
     public static Sentence PrepareHost => $"Correct that on the node. The agent looks again within a minute.";
 

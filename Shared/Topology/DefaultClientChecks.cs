@@ -61,6 +61,15 @@ public static partial class DefaultClientChecks
                 && one.Interval < rare.Interval);
     }
 
+    /// <summary>The default check that a group's own one has replaced, if clients may still use its port, as 80 beside 443.</summary>
+    internal static IEnumerable<ClientCheck> ReplacedBy(ClientCheck declared, ClusterTopology topology)
+    {
+        var intervalMs = (int)declared.Interval.TotalMilliseconds;
+        return ConditionCheck.OfOwnServers(declared.Group, topology).Where(CanAskVip).Take(1)
+            .Where(condition => condition.Port != declared.Port && CheckServices.IsUsualPort(condition.Port) && IsTolerant(condition.Port))
+            .Select(condition => declared with { Check = CheckOf(condition) with { IntervalMs = intervalMs } });
+    }
+
     /// <summary>The group has a condition with a request, from which its VIP's default check is made.</summary>
     internal static bool DeclaresHealthPath(Group group, ClusterTopology topology) =>
         ConditionCheck.OfOwnServers(group, topology).FirstOrDefault()?.Check.Type == CheckType.Negotiate;

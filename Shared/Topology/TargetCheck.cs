@@ -55,7 +55,12 @@ internal sealed record TargetCheck(ClientCheck Client, TargetScope Scope)
         var scope = ScopeOf(topology, group);
         var checks = ClientCheck.Of(topology, group).Where(one => one.Check.Type is CheckType.Connect or CheckType.Negotiate).ToList();
         if (scope == TargetScope.Service)
-            return checks.Select(one => DefaultClientChecks.HealthPathBeside(one) ?? one).Select(one => Aim(one, one.Check, scope));
+        {
+            var replaced = checks.Where(one => one.Service is null).SelectMany(one => DefaultClientChecks.ReplacedBy(one, topology));
+            return checks.Select(one => DefaultClientChecks.HealthPathBeside(one) ?? one).Concat(replaced)
+                .Select(one => Aim(one, one.Check, scope));
+        }
+
 
         var ports = checks.Where(one => one.Service is null).Concat(VirtualPorts(topology, group)).DistinctBy(one => one.Port);
         return ports.Where(one => DefaultClientChecks.IsTolerant(one.Port)).Select(one => Aim(one, DefaultClientChecks.Connect, scope));

@@ -65,7 +65,7 @@ public sealed class TeamPageTests : Circuit
         var plan = new PlacementReport { Group = "lvs", Target = "lvs-master", PinnedTo = "lvs-master" };
         Portal.Status = Portal.Status.WithPlan(plan) with { Operations = [move] };
 
-        Assert.Matches(said, Visit().Find(".pin").TextContent);
+        Assert.Matches(said, Visit("groups").Find(".pin").TextContent);
     }
 
     [Fact]

@@ -24,7 +24,8 @@ internal static class CertificateRules
 
         // A VIP shows the certificate of one of those hosts, which says better where to renew it.
         var atVips = AtVips(view, horizon).Where(one => !onHosts.Exists(known => known.Ends == one.Ends));
-        return onHosts.Concat(atVips).GroupBy(one => (one.Host, one.Ends)).Select(alike => FindingOf(view, [.. alike]));
+        return onHosts.Concat(atVips).Concat(OfStandbys(view, horizon)).GroupBy(one => (one.Host, one.Ends))
+            .Select(alike => FindingOf(view, [.. alike]));
     }
 
     /// <summary>A server that is down has a problem already.</summary>
@@ -56,6 +57,14 @@ internal static class CertificateRules
             seen.Service is null ? SubjectKind.Group : SubjectKind.Service, subject, $"The client check of {subject} sees it.",
             seen.Service is null ? ProblemRemedies.RenewCertificateOn(holders) : ProblemRemedies.RenewCertificate)
         { Service = seen.Service };
+
+    private static IEnumerable<Certificate> OfStandbys(ClusterView view, DateTimeOffset horizon) =>
+        from owner in view.Deciding
+        from test in owner.PortTests ?? []
+        where test.CertificateEnds < horizon && owner.Runs(test.Group)
+        select new Certificate(test.Node, test.CertificateEnds!.Value, owner.Node, SubjectKind.Group, test.Group,
+            $"The client check of {test.Group} sees it.", ProblemRemedies.RenewCertificateOn(test.Node))
+        { Item = test.Node };
 
     /// <summary>The node, unless its condition asks another machine.</summary>
     private static string HostOf(ClusterView view, string node, ConditionReport seen)

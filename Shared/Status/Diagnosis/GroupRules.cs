@@ -83,8 +83,13 @@ internal static class GroupRules
         var nodes = Names(lasting.Select(f => f.Report.Node));
         if (lasting.TrueForAll(f => CopyRules.HasFullDisk(f.Report, f.Name)))
             return $"Free some space on that disk of {nodes}. The cluster then tries the copy again.";
-        return ProblemRemedies.FixCondition(nodes);
+        return lasting.TrueForAll(f => LacksCapability(f.Report, f.Name))
+            ? ProblemRemedies.GrantCapability(nodes)
+            : ProblemRemedies.FixCondition(nodes);
     }
+
+    private static bool LacksCapability(NodeReport report, string condition) =>
+        report.Conditions.Any(one => one.Name == condition && KeyedText.Of(one.Detail)?.Key == "host.no-net-admin");
 
     /// <summary>A node on probation can be used, so its earlier failure is only worth knowing.</summary>
     private static IEnumerable<Finding> Undelivered(

@@ -63,6 +63,16 @@ public sealed class PreflightTests
     }
 
     [Fact]
+    public void The_alert_command_must_be_installed_on_each_node_but_the_witness()
+    {
+        var topology = Samples.Pair() with { Alerts = new() { Command = ["/usr/local/bin/no-such-mailer"] } };
+
+        Assert.Contains("/usr/local/bin/no-such-mailer (alerts.command)", MissingResources.Of(topology, "b")?.Detail);
+        Assert.Null(MissingResources.Of(topology with { Quorum = topology.Quorum with { Witness = "b" } }, "b"));
+        Assert.Equal("good", MissingResources.Of(topology with { Alerts = new() { Command = ["sh", "-c", "true"] } }, "b")?.Grade);
+    }
+
+    [Fact]
     public void A_machine_that_is_ready_has_nothing_to_mend() => Assert.All(Of(Ready), f => Assert.Equal("good", f.Grade));
 
     public static TheoryData<MachineFacts, string, string> Unready => new()

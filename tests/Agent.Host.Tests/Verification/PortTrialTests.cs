@@ -11,6 +11,7 @@ public sealed class PortTrialTests
 {
     private const string Vip = "{ kind: ip, name: vip, address: 192.0.2.100 }";
     private const string Page = "conditions: [{ kind: http, name: page, request: /health }]";
+    private const string Secure = "clientCheck: { type: negotiate, service: https, request: /shop }";
     private const string Hook = "notify: [{ 'on': start, command: [/bin/true] }]";
     private const string Table = "{ kind: director, name: table }";
 
@@ -21,6 +22,8 @@ public sealed class PortTrialTests
     [Theory]
     [InlineData($"resources: [{Vip}], {Page}", "Service 80 /health")]
     [InlineData($"resources: [{Vip}], {Page}, {Hook}", "FirewallOnceOpen 80 ")]
+    [InlineData($"resources: [{Vip}], {Page}, {Secure}", "Service 443 /shop, Service 80 /health")]
+    [InlineData($"resources: [{Vip}], conditions: [{{ kind: http, name: stats, port: 8404 }}], {Secure}", "Service 443 /shop")]
     [InlineData($"resources: [{Vip}, {Table}]", "Firewall 443 ")]
     [InlineData($"resources: [{Vip}, {{ kind: ocf, name: site, type: apache }}]", "FirewallOnceOpen 80 ")]
     [InlineData($"resources: [{Vip}]", "")]
@@ -48,6 +51,14 @@ public sealed class PortTrialTests
         Assert.Null(After(trial, Dropped, 20, 40, 60));
         Assert.Null(After(trial, Pass, 80));
         Assert.Equal(new PortTest("web", "a", 80), After(trial, Pass, 100));
+    }
+
+    [Fact]
+    public void A_pass_reports_the_certificate_that_the_standby_has_shown()
+    {
+        var shown = Pass with { CertificateEnds = DateTimeOffset.UnixEpoch };
+
+        Assert.Equal(DateTimeOffset.UnixEpoch, After(Standby($"resources: [{Vip}], {Secure}"), shown, 0)?.CertificateEnds);
     }
 
     [Fact]

@@ -48,6 +48,28 @@ public sealed class CauseTests
         Assert.StartsWith("Start the service on the real server", remedies["server-down:192.0.2.22:80"], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_certificate_of_a_standby_is_named_with_its_node()
+    {
+        var test = new PortTest("vip", "lb2", 443) { CertificateEnds = Pictures.Now.AddDays(10) };
+        var status = Pictures.Healthy(Topology, "lb1").With("lb1", r => r.Serving() with { PortTests = [test] });
+
+        var problem = Assert.Single(ClusterView.Of(status).Problems, one => one.Code == ProblemCode.CertificateExpired);
+        Assert.StartsWith("The certificate of lb2 expires on 2026-12-28.", problem.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_that_cannot_add_a_VIP_is_told_how_to_get_the_capability()
+    {
+        var detail = Sentence.Text($"the agent lacks the capability CAP_NET_ADMIN, so it cannot add a VIP");
+        var lack = new ConditionReport { Group = "vip", Name = "address", Kind = ConditionReport.HostKind, Detail = detail };
+        var status = Pictures.Healthy(Topology, "lb1").With("lb1", r => r.Serving())
+            .With("lb2", r => r with { Conditions = [lack with { State = ConditionState.Failing }] });
+
+        var problem = Assert.Single(ClusterView.Of(status).Problems, one => one.Code == ProblemCode.ConditionFailed);
+        Assert.Contains("systemctl restart", problem.Remedy.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>Its last heartbeat came a minute ago.</summary>
     private static ClusterStatus WithoutWeb1(params string[] down) => Topology.Nodes.Aggregate(Pictures.Healthy(Topology, "lb1"),
             (status, node) => status.With(node.Name, r => r with

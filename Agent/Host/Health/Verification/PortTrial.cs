@@ -58,7 +58,7 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
 
         // A port that opens on all nodes at once may be seen open on the owner first, which must not put the blame on the standby.
         if (Passes)
-            return _hasJustRecovered && !isOfStandby ? null : test;
+            return _hasJustRecovered && !isOfStandby ? null : test with { CertificateEnds = _last.CertificateEnds };
         var hasLasted = _failsSince != Instant.Never && _testedAt - _failsSince >= Interval + Margin;
         if (!isOfStandby || !hasLasted || (MayOpenLater && !wasOpen))
             return null;

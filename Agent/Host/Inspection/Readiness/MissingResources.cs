@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Inspection.Readiness;
 
-/// <summary>Finds the scripts, units and agents that this node lacks for its groups and for fencing, before they are needed.</summary>
+/// <summary>Finds the scripts, units and agents that this node lacks for its groups, fencing and alerts, before they are needed.</summary>
 public static class MissingResources
 {
     private const int MostListed = 10;
@@ -19,10 +19,12 @@ public static class MissingResources
             .SelectMany(g => g.Resources.Where((r, place) => r is not CommandResource || !g.Resources.Take(place).Any(MayBringPrograms)))
             .Where(r => !r.EndsWithLease && !GroupConditions.IsStoredScript(r)).ToList();
         var devices = topology.FenceDevices.Where(d => d.Nodes.Any(n => n != node)).ToList();
-        if (resources.Count + devices.Count == 0)
+        var alertPrograms = MaySendAlerts(topology, node) ? topology.Alerts.Command?.Take(1).ToList() ?? [] : [];
+        if (resources.Count + devices.Count + alertPrograms.Count == 0)
             return null;
         var missing = string.Join(", ", resources.Select(r => ResourceKinds.Missing(r) is { } what ? $"{what} ({r.Name})" : null)
             .Concat(devices.Select(d => ProgramRun.Find(d.Agent) is null ? $"{d.Agent} ({d.Name})" : null))
+            .Concat(alertPrograms.Select(program => ProgramRun.Find(program) is null ? $"{program} (alerts.command)" : null))
             .OfType<string>().Take(MostListed));
         foreach (var clone in missing.Length == 0 ? resources.OfType<OcfResource>() : [])
         {
@@ -54,6 +56,9 @@ public static class MissingResources
             : new(PreflightCheck.Resources, "bad",
                 Sentence.Text($"Not installed on this node: {missing}. Install them, or correct the resources."));
     }
+
+    /// <summary>A standby first runs the alert command when the owner has died. Other nodes run it only if no such node is left.</summary>
+    private static bool MaySendAlerts(ClusterTopology topology, string node) => topology.MayDirect(node) && node != topology.Quorum.Witness;
 
     /// <summary>A command after a mount may lie on it.</summary>
     private static bool MayBringPrograms(Resource resource) => resource.Has(ResourceTraits.Mounts);
