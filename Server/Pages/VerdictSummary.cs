@@ -7,7 +7,7 @@ using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Pages;
 
-/// <summary>Gives callers of the API the sentence that the Status page begins with.</summary>
+/// <summary>Gives callers of the API the verdict in the words of the Status page.</summary>
 internal sealed class VerdictSummary : IVerdictSummary
 {
     private static readonly TextBook<Strings> Texts = new();
@@ -22,7 +22,7 @@ internal sealed class VerdictSummary : IVerdictSummary
         CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
         try
         {
-            var headline = Headline.Of(ClusterView.Of(status), status.At, Texts);
+            var headline = Headline.WithoutQuotation(ClusterView.Of(status), status.At, Texts);
             return status with { Verdict = verdict with { Summary = $"{headline.Title}. {headline.Text}".TrimEnd() } };
         }
         finally

@@ -30,8 +30,12 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         var headline = OfState(view, now, words);
         if (QuotedCause.Of(view) is { } quoted)
             headline = LedBy(quoted, headline, view, words);
-        return headline with { Text = $"{Drill(view, words)} {headline.Text}".TrimStart() };
+        return AfterDrill(headline, view, words);
     }
+
+    /// <summary>As the API has always worded the verdict. Its callers find the program's words in the problems.</summary>
+    public static Headline WithoutQuotation(ClusterView view, DateTimeOffset now, IStringLocalizer words) =>
+        AfterDrill(OfState(view, now, words), view, words);
 
     /// <summary>What the move cost. Empty beside an outage that goes on, where it would read as that outage's length.</summary>
     public string Downtime(IStringLocalizer words) => Move switch
@@ -43,6 +47,9 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
         { DowntimeMs: { } estimated } => words.Say("Move_Estimate", ("time", words.Downtime(estimated))),
         _ => "",
     };
+
+    private static Headline AfterDrill(Headline headline, ClusterView view, IStringLocalizer words) =>
+        headline with { Text = $"{Drill(view, words)} {headline.Text}".TrimStart() };
 
     /// <summary>A failing resource or check takes the cluster through restarts, moves and outages. The title stays meanwhile.</summary>
     private static string? TitleOf(ClusterProblem root, IStringLocalizer words) => root.Code switch

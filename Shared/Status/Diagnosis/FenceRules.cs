@@ -25,7 +25,8 @@ internal static class FenceRules
 
         var needed =
             from target in device.Nodes
-            join test in failed on FencerOf(view, target) equals test.Node
+            from test in failed
+            where test.Node == FencerOf(view, target)
             select Down(device, [test.Node], $"{test.Node} would have to fence {target}, but the fence device {device.Name} "
                 + $"does not work from there: {KeyedText.OrLegacy(test.Result.Detail)}");
         return needed.FirstOrDefault();

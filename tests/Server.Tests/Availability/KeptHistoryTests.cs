@@ -76,11 +76,13 @@ public sealed class KeptHistoryTests(PortalFixture portal)
         await portal.CreateAsync(Samples.Topology(_name));
         await using var first = await TestAgent.ConnectAsync(portal, _name, "lb1");
         await using var second = await TestAgent.ConnectAsync(portal, _name, "lb2");
-        await first.EventsAsync(TestAgent.Event(1, EventKind.GroupStarted, 0, ("group", "vip")));
+        var now = Microseconds.Since1970(DateTimeOffset.UtcNow);
+        await first.EventsAsync(TestAgent.Event(1, EventKind.GroupStarted, now - 10_000_000, ("group", "vip")));
         await second.EventsAsync(
-            TestAgent.Event(1, EventKind.NodeDead, 0, ("peer", "lb1"), ("sinceMs", "2000")),
-            TestAgent.Event(2, EventKind.GroupStarted, 0, ("group", "vip")));
-        var status = await portal.UntilAsync(_name, now => now.Failovers is [{ To: "lb2" }, ..]);
+            TestAgent.Event(1, EventKind.NodeDead, now, ("peer", "lb1"), ("sinceMs", "2000")),
+            TestAgent.Event(2, EventKind.GroupStarting, now + 400, ("group", "vip")),
+            TestAgent.Event(3, EventKind.GroupStarted, now + 500, ("group", "vip")));
+        var status = await portal.UntilAsync(_name, seen => seen.Failovers is [{ To: "lb2" }, ..]);
 
         var timelines = portal.Services.GetRequiredService<TimelineStore>();
         var id = status.Failovers[0].Id;

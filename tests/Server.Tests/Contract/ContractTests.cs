@@ -40,6 +40,7 @@ public sealed class ContractTests(PortalFixture portal)
         ["POST /api/v1/clusters/{cluster}/actions/hand-back"] = HttpStatusCode.Conflict,
         ["GET /api/v1/clusters/{cluster}/virtual-services/{service}/connections"] = HttpStatusCode.Conflict,
         ["POST /api/v1/clusters/{cluster}/collect"] = HttpStatusCode.Conflict,
+        ["POST /api/v1/clusters/{cluster}/alerts/acknowledge"] = HttpStatusCode.NotFound, // no alert is open
         ["DELETE /api/v1/clusters/{cluster}/agents/{node}"] = HttpStatusCode.NotFound,
         ["DELETE /api/v1/clusters/{cluster}/paths/{name}"] = HttpStatusCode.BadRequest, // nodes have addresses there
     };
