@@ -28,7 +28,7 @@ public sealed class ConditionForm(IStringLocalizer words, ClusterTopology topolo
 
     public override JsonObject ApplyTo(JsonObject document) => MergeInto(part.In(document));
 
-    private IEnumerable<Question> OfKind() => Text("kind") switch
+    private Question[] OfKind() => Text("kind") switch
     {
         "tcp" => Endpoint(),
         "http" => [.. Endpoint(), Ask("request", "Ask_Path"), Ask("statuses", "AskCheck_statuses") with { Placeholder = "200-299" }],
