@@ -66,14 +66,14 @@ public static class AlertConditions
         var causes = problem.Causes.Take(MostCauses).Select(key => view.Problems.First(p => p.Key == key).Message).ToList();
         if (problem.Code is ProblemCode.NodePartitioned or ProblemCode.NoQuorum && view.DrillAt(view.Status.At) is { } drill)
             causes.Insert(0, Sentence.Text($"The drill \"{drill}\" is running."));
-        var origin = view.RootCauses.FirstOrDefault(cause => cause.Consequences.Any(effect => effect.Key == problem.Key))?.Problem;
+        var origin = problem.Causes.Count > 0 ? QuotedCause.OriginOf(view, problem) : problem;
         (string Name, string? Value)[] data =
         [
             ("reason", warning is null ? kind : NodeFault), ("subject", problem.Subject), ("nodes", string.Join(", ", problem.Nodes)),
             ("item", IsOpenWithoutItem(problem, view) ? null : problem.Item),
             ("severity", problem.Severity == ProblemSeverity.Critical ? Notice.Critical : Notice.Warning),
             ("message", problem.Message), ("remedy", problem.Remedy.Message),
-            ("root", origin?.Message), ("cause", causes.Count > 0 ? Alert.Sentences(causes) : null),
+            ("root", origin.Key == problem.Key ? null : origin.Message), ("cause", causes.Count > 0 ? Alert.Sentences(causes) : null),
             ("follows", root is null ? null : ClusterProblem.KeyOf(KindOf(root), root.Subject, root.Item)),
             ("since", problem.Since.ToString("O", CultureInfo.InvariantCulture)),
             ("fault", warning is null ? null : kind), ("warning", warning), ("waiting", problem.Data.GetValueOrDefault("waiting")),

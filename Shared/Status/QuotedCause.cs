@@ -12,15 +12,27 @@ internal sealed record QuotedCause(ClusterProblem Problem, bool RepeatsVerdict)
     {
         if (view.LeadingMove is { } move)
             return OfMove(view, move);
-        if (view.LeadingCause?.Problem is not { } root || !Quotes(root))
+        if (VerdictRules.Worst(view) is not { } worst)
             return null;
-        if (VerdictRules.Worst(view)!.Key != root.Key)
+        var root = OriginOf(view, worst);
+        if (!Quotes(root))
+            return null;
+        if (worst.Key != root.Key)
             return new(root, RepeatsVerdict: false);
 
         // The verdict names all servers that are down, and a message only one.
         var isOneOfSeveral = root.Code == ProblemCode.ServerDown
             && view.Problems.Count(other => other.Code == root.Code && other.Severity == root.Severity) > 1;
         return isOneOfSeveral ? null : new(root, !SaysMore(view.Verdict));
+    }
+
+    /// <summary>What a problem follows from, or else the problem itself. Planned work is blamed only if no fault adds to it.</summary>
+    public static ClusterProblem OriginOf(ClusterView view, ClusterProblem problem)
+    {
+        var root = view.RootCauses.First(one => one.Consequences.Append(one.Problem).Any(effect => effect.Key == problem.Key)).Problem;
+        if (!IsPlanned(root))
+            return root;
+        return view.Problems.FirstOrDefault(one => problem.Causes.Contains(one.Key, StringComparer.Ordinal) && !IsPlanned(one)) ?? root;
     }
 
     /// <summary>The cause, and then what follows from it.</summary>
@@ -30,6 +42,8 @@ internal sealed record QuotedCause(ClusterProblem Problem, bool RepeatsVerdict)
             return Problem.Message;
         return Sentence.Text(Paragraph.Of([Problem.Message, consequence]));
     }
+
+    private static bool IsPlanned(ClusterProblem problem) => problem.Code is ProblemCode.NodeStandby or ProblemCode.NodeMaintenance;
 
     private static bool SaysMore(Verdict verdict) =>
         verdict.Word != VerdictWord.Degraded || verdict.Data.ContainsKey("held") || verdict.Data.ContainsKey("previousRule");

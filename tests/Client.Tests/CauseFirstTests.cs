@@ -3,6 +3,7 @@ using ClusterPortal.Client.Model.Fleet;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Localization;
 
@@ -41,6 +42,19 @@ public sealed class CauseFirstTests : Circuit
             Portal.Status = status;
             Assert.Matches($"(?s)apache has failed.*{Error}", Visit().Find(".verdict").TextContent);
         });
+    }
+
+    [Fact]
+    public void An_outage_during_planned_work_is_blamed_on_the_program()
+    {
+        CandidateReport[] candidates =
+            [new("lb1", "ruled-out", 0, "condition") { Condition = "haproxy" }, new("lb2", "ruled-out", 0, "standby")];
+        var plan = new PlacementReport { Group = "web0", Candidates = candidates, WaitingFor = WaitReasons.NoCandidate };
+        Portal.Status = SamplesChecked.Pair(failing: "lb1")
+            .WithAll(report => report with { Groups = [], Addresses = [], Placement = [plan] })
+            .With("lb2", report => report with { Membership = report.Membership with { Standby = true } });
+
+        Assert.Matches("(?s)haproxy fails.*on lb1: connection refused", Visit().Find(".verdict").TextContent);
     }
 
     [Fact]

@@ -98,12 +98,11 @@ public sealed class PastTests(PortalFixture portal)
 
         Task ShownAsync(LiveCluster of, Func<ClusterStatus, bool> isSo, TimeSpan meanwhile = default)
         {
-            var at = time.GetUtcNow() + second;
             return Wait.UntilAsync(
                 async () =>
                 {
                     time.Advance(meanwhile);
-                    return await past.AtAsync(of, at, CancellationToken.None) is { } picture && isSo(picture);
+                    return await past.AtAsync(of, time.GetUtcNow(), CancellationToken.None) is { } picture && isSo(picture);
                 },
                 "the past shows it");
         }

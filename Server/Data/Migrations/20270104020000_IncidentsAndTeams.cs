@@ -21,6 +21,11 @@ public sealed class IncidentsAndTeams : Migration
         CREATE TABLE timelines (
           cluster_id uuid NOT NULL, id bigint NOT NULL, group_name text NOT NULL, started_at timestamptz NOT NULL,
           details integer NOT NULL, story text NOT NULL, PRIMARY KEY (cluster_id, id, group_name));
+        CREATE INDEX ix_audit_entries_cluster_at ON audit_entries (cluster, at);
+        -- Earlier portals deleted outages after 30 days. A longer served span must not pass for a time without any.
+        UPDATE availability_spans SET started_at = kept.since
+        FROM (SELECT max(ended_at) - interval '30 days' AS since FROM availability_spans) AS kept
+        WHERE id > 0 AND started_at < kept.since AND ended_at > kept.since;
         """);
 
     protected override void Down(MigrationBuilder migrationBuilder) => migrationBuilder.Sql(
@@ -28,6 +33,7 @@ public sealed class IncidentsAndTeams : Migration
         ALTER TABLE alerts DROP COLUMN acknowledgement;
         ALTER TABLE alert_silences DROP COLUMN since;
         ALTER TABLE pictures DROP COLUMN until;
+        DROP INDEX ix_audit_entries_cluster_at;
         DROP TABLE alert_settings, timelines;
         """);
 }

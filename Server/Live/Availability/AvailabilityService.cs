@@ -27,17 +27,19 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
         if (from > to)
             return KeptHistory.Backwards<ClusterAvailability>();
 
+        var (subjects, now) = (only.Count > 0 ? only : SubjectsOf(head.Topology), time.GetUtcNow());
+        var (range, down) = (KeptHistory.Between(from, to, now), Down(there, now));
+        var spans = await SpansAsync(there, subjects, range, cancellationToken);
+
         // The topology of a past time may have had others.
-        if (to is null && only.Except(SubjectsOf(head.Topology)).FirstOrDefault() is (var kind, { } name))
+        var unknown = only.Except(SubjectsOf(head.Topology)).Where(one => to is null || !spans[one].Any());
+        if (unknown.FirstOrDefault() is (var kind, { } name))
         {
             return Answers.Not<ClusterAvailability>(Codes.NotFound, kind == SubjectKind.Service
                 ? (Sentence)$"Cluster \"{cluster}\" has no virtual service named \"{name}\"."
                 : $"Cluster \"{cluster}\" has no group named \"{name}\" with a VIP.");
         }
 
-        var (subjects, now) = (only.Count > 0 ? only : SubjectsOf(head.Topology), time.GetUtcNow());
-        var (range, down) = (KeptHistory.Between(from, to, now), Down(there, now));
-        var spans = await SpansAsync(there, subjects, range, cancellationToken);
         var sums = subjects.Select(one => AvailabilitySum.Of(one, [.. spans[one]], range, down.Contains(one))).ToList();
         var preceding = await changes.BeforeAsync(
             head.Id, sums.SelectMany(sum => sum.Outages.Take(limit)).Select(outage => outage.StartedAt), cancellationToken);

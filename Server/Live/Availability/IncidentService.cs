@@ -73,7 +73,11 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         var now = time.GetUtcNow();
         var asked = KeptHistory.Between(query.From, query.At, now);
         var read = asked with { To = KeptHistory.Around(asked, now).To };
-        var all = await ListAsync(cluster, query.Subject ?? "", read, query.At, cancellationToken);
+
+        // The report of a period shows its last incident whole. Only a view of a past moment knows nothing of what came later.
+        var knownAt = query.From is null ? query.At : null;
+        var all = await ListAsync(cluster, query.Subject ?? "", read, knownAt, cancellationToken);
+        all.RemoveAll(one => one.StartedAt >= query.At);
         var rest = all.FindAll(one => one.Planned == (query.Planned ?? one.Planned) && Incidents.Place(one) < before);
         var page = await ExplainAsync(cluster, [.. rest.Take(query.Limit)], cancellationToken);
         var cursor = rest.Count > page.Count ? Incidents.Place(page[^1]).ToString(CultureInfo.InvariantCulture) : null;

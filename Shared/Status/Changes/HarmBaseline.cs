@@ -41,7 +41,8 @@ internal record HarmBaseline
 
     /// <summary>Something is not served, or not safe.</summary>
     public static bool IsHarm(ClusterProblem problem) =>
-        problem.Severity == ProblemSeverity.Critical || problem.Code is ProblemCode.GroupIncomplete or ProblemCode.FenceDeviceDown
+        problem.Severity == ProblemSeverity.Critical || problem.Code is ProblemCode.GroupIncomplete
+        || (problem.Code is ProblemCode.FenceDeviceDown && !problem.Data.ContainsKey(Diagnosis.FenceRules.Target))
         || problem is { Severity: ProblemSeverity.Warning, Code: ProblemCode.GroupDown or ProblemCode.AddressNowhere };
 
     /// <summary>The key of a fault on one node.</summary>

@@ -62,7 +62,7 @@ internal static class CertificateRules
         from owner in view.Deciding
         from test in owner.PortTests ?? []
         where test.CertificateEnds < horizon && owner.Runs(test.Group)
-        select new Certificate(test.Node, test.CertificateEnds!.Value, owner.Node, SubjectKind.Group, test.Group,
+        select new Certificate(test.Node, test.CertificateEnds!.Value, test.Node, SubjectKind.Group, test.Group,
             $"The client check of {test.Group} sees it.", ProblemRemedies.RenewCertificateOn(test.Node))
         { Item = test.Node };
 
@@ -92,7 +92,7 @@ internal static class CertificateRules
     }
 
     /// <param name="Host">What shows it: a real server, a node or a VIP.</param>
-    /// <param name="Node">The one that has seen it.</param>
+    /// <param name="Node">The one that has seen it, or the standby that has shown it.</param>
     private sealed record Certificate(
         string Host, DateTimeOffset Ends, string Node, SubjectKind Kind, string Subject, Sentence SeenBy, Sentence Remedy)
     {

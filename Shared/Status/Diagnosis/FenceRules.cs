@@ -7,6 +7,9 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>Fence devices that would fail when they are needed.</summary>
 internal static class FenceRules
 {
+    /// <summary>In the data of a device that works from other nodes: the node that could not be fenced.</summary>
+    public const string Target = "target";
+
     public static IEnumerable<Finding> Of(ClusterView view) =>
         view.Status.Topology.FenceDevices.Select(device => Of(view, device)).OfType<Finding>();
 
@@ -27,14 +30,20 @@ internal static class FenceRules
             from target in device.Nodes
             from test in failed
             where test.Node == FencerOf(view, target)
-            select Down(device, [test.Node], $"{test.Node} would have to fence {target}, but the fence device {device.Name} "
-                + $"does not work from there: {KeyedText.OrLegacy(test.Result.Detail)}");
+            select Unusable(device, test.Node, target, test.Result);
         return needed.FirstOrDefault();
+    }
+
+    private static Finding Unusable(FenceDevice device, string fencer, string target, FenceReport test)
+    {
+        var detail = KeyedText.OrLegacy(test.Detail);
+        Sentence message = $"{fencer} would have to fence {target}, but the fence device {device.Name} does not work from there: {detail}";
+        return Down(device, [fencer], message) with { Data = [(Target, target)] };
     }
 
     /// <summary>Only the coordinator fences a lost node. That is the remaining member with the highest priority.</summary>
     private static string? FencerOf(ClusterView view, string target) => view.Status.Topology.Nodes
-        .Where(node => node.Name != target && view.Deciding.Any(report => report.Node == node.Name))
+        .Where(node => node.Name != target && view.Members.Contains(node.Name))
         .OrderByDescending(node => node.Priority).ThenBy(node => node.Name, StringComparer.Ordinal).FirstOrDefault()?.Name;
 
     private static Finding Down(FenceDevice device, IReadOnlyList<string> nodes, Sentence message) =>

@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Changes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Alerting;
@@ -21,5 +22,18 @@ public sealed class FenceDeviceTests
             status = status.With(node, report => report with { FenceDevices = [new("bmc", node != failsOn, "timed out", report.At)] });
 
         Assert.Equal(message, ClusterView.Of(status).Problems.SingleOrDefault(one => one.Code == ProblemCode.FenceDeviceDown)?.Message);
+        Assert.DoesNotContain(ClusterView.Of(status).Problems, HarmBaseline.IsHarm);
+    }
+
+    [Fact]
+    public void A_coordinator_that_does_not_report_is_still_the_one_that_fences()
+    {
+        var device = new FenceDevice { Name = "bmc", Agent = "fence_redfish", Nodes = ["lb2"] };
+        var status = Pictures.Healthy(Samples.Topology("c") with { FenceDevices = [device] }, "lb2")
+            .With("web1", report => report with { FenceDevices = [new("bmc", Ok: false, "timed out", report.At)] })
+            .With("web2", report => report with { FenceDevices = [new("bmc", Ok: true, "", report.At)] })
+            .WithNode("lb1", node => node with { Connected = false, ReportedAt = Pictures.Now.AddMinutes(-5) });
+
+        Assert.DoesNotContain(ClusterView.Of(status).Problems, one => one.Code == ProblemCode.FenceDeviceDown);
     }
 }

@@ -42,7 +42,7 @@ public sealed class OutageMessageTests(PagingPortal paging) : IClassFixture<Pagi
         await receiver.ToldAsync("Group vip is down");
         var message = Assert.Single(receiver.Requests).Body;
         Assert.Equal(["group-down", "no-quorum", "node-lost", "node-lost"], Kinds(message));
-        Assert.Matches(@"^\w+\n\[critical\] Group vip is down.*\nCause: .*\nWhat to do: .*lb1(.*\n)+\[warning\] web1 is lost",
+        Assert.Matches(@"^\w+\n\[critical\] \w+ is lost.*Group vip is down.*\nCause: .*\nWhat to do: .*lb1(.*\n)+\[warning\] web1 is lost",
             (string?)message["text"]);
         await Wait.UntilAsync(() => Task.FromResult(!pager.Requests.IsEmpty), "Alertmanager notifies");
         var first = pager.Alerts.Single(alert => (string?)alert["labels"]!["alertname"] == "group-down");

@@ -27,6 +27,8 @@ public sealed class KeptHistoryTests(PortalFixture portal)
 
         var then = await admin.GetFromJsonAsync<IncidentPage>($"/api/v1/clusters/{_name}/incidents?{period}");
         Assert.Equal(5_000, Assert.Single(then!.Incidents).DowntimeMs);
+        var intoIt = $"from={ThreeYearsAgo.AddDays(-1).UtcDateTime:O}&to={ThreeYearsAgo.AddSeconds(2).UtcDateTime:O}";
+        Assert.NotNull((await admin.GetFromJsonAsync<IncidentPage>($"/api/v1/clusters/{_name}/incidents?{intoIt}"))!.Incidents[0].EndedAt);
         Assert.Empty((await admin.GetFromJsonAsync<IncidentPage>($"/api/v1/clusters/{_name}/incidents"))!.Incidents);
         var backwards = await admin.GetAsync($"/api/v1/clusters/{_name}/availability?from=2026-02-01&to=2026-01-01");
         Assert.Equal(HttpStatusCode.BadRequest, backwards.StatusCode);
@@ -36,6 +38,7 @@ public sealed class KeptHistoryTests(PortalFixture portal)
         user.Variables["CLUSTERPORTAL_TOKEN"] = await portal.TokenAsync(Roles.Viewer);
         var month = ThreeYearsAgo.ToString("yyyy-MM", CultureInfo.InvariantCulture);
         Assert.Matches(@"(?s)group +vip +99\.99.*lb1 was lost", await user.OkAsync("availability", _name, "--month", month));
+        await user.FailsAsync(6, "no virtual service", "availability", _name, "--month", month, "--service", "htpp");
         await user.FailsAsync(1, "no record of that month", "availability", _name, "--month", "2001-01");
         await user.FailsAsync(2, "such as 2026-12", "availability", _name, "--month", "December");
     }
