@@ -25,7 +25,9 @@ public sealed class OperationDetails : IOperationFilter
         ["cursor"] = "The cursor that the previous page returned.",
         ["before"] = "Return only entries older than this.",
         ["since"] = "Stream the revisions after this one. Default: the newest.",
-        ["from"] = "The revision to compare with. Default: the previous one.",
+        ["from"] = "For a revision: the one to compare with, by default the previous one. "
+            + "For a report: the start of its period (RFC 3339), by default 30 days before its end.",
+        ["to"] = "The end of the report's period (RFC 3339). Default: now.",
         ["revision"] = "The revision's number. Default: the newest.",
         ["format"] = "One of the formats listed above.",
         ["kind"] = "Only events of this kind.",
