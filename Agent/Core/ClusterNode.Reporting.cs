@@ -143,8 +143,17 @@ public sealed partial class ClusterNode
             LastHeardMs = peer.Last is null ? null : (now - peer.ReceivedAt).TotalMilliseconds,
             Missed = peer.MissedInAll,
             Life = peer.Incarnation,
+            LastWord = _peers.Up.Contains(other) ? null : LastWordOf(peer),
             Paths = paths,
         };
+    }
+
+    private LastWord? LastWordOf(Peer peer)
+    {
+        if (peer.Last is not { } last || peer.EchoedSentAt == Instant.Past)
+            return null;
+        var running = last.Groups.Where(group => group.State == GroupState.Started).Select(group => group.Group);
+        return new(peer.AliveAt(_cluster.Keepalive).Ticks, [.. running]);
     }
 
     private bool Uses(int node, int path) =>

@@ -4,12 +4,13 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 
 namespace ClusterPortal.Server.Agents;
 
 /// <summary>Takes agents' history in: stored once, then shown. What is not stored is not acknowledged, so the agent keeps it.</summary>
 public sealed class AgentEvents(
-    AgentDirectory agents, AgentConnections connections, EventWriter writer, LiveClusters live, Database database)
+    AgentDirectory agents, AgentConnections connections, EventWriter writer, LiveClusters live, Database database, PortalClock clock)
 {
     private const int MaxParticulars = 32;
     private const int MaxText = 2_000;
@@ -31,11 +32,24 @@ public sealed class AgentEvents(
         if (heard is null && fit.Exists(AlertingEvents.IsInDoubt))
             return agents.LastSequence(agent.Id);
         var behind = heard is null ? TimeSpan.Zero : heard.ArrivedAt - heard.Report.At;
-        fit = fit.ConvertAll(e => e.Kind == EventKind.GroupStarted ? ProbeWitness.Note(e, cluster.Probes, behind) : e);
+        fit = fit.ConvertAll(e => e.Kind switch
+        {
+            EventKind.GroupStarted => ProbeWitness.Note(e, cluster.Probes, behind),
+            EventKind.ClientGapEnded when !e.Data.ContainsKey(FactEvent.Clock) => Dated(e, behind),
+            _ => e,
+        });
         var batch = new EventBatch(agent.ClusterId, cluster.Head.Name, agent.Id, agent.Node, fit);
         if (await writer.WriteAsync(batch with { IsAlert = e => AlertingEvents.IsDue(e, behind) }))
             agents.Stored(agent.Id, history.Max(e => e.Sequence));
         return agents.LastSequence(agent.Id);
+    }
+
+    /// <summary>A probe before 0.7.0 has only its wall clock.</summary>
+    private NodeEvent Dated(NodeEvent gap, TimeSpan behind)
+    {
+        var ended = clock.Now.At(Microseconds.Since1970(gap.At) + (long)behind.TotalMicroseconds);
+        var data = new Dictionary<string, string>(gap.Data, StringComparer.Ordinal) { [FactEvent.Clock] = ended.ToString() };
+        return gap with { Data = data };
     }
 
     private static bool IsFit(AgentRecord agent, NodeEvent e) =>

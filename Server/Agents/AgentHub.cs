@@ -12,7 +12,7 @@ namespace ClusterPortal.Server.Agents;
 [Authorize(Policy = AgentAuthentication.SchemeName)]
 public sealed class AgentHub(
     AgentDirectory agents, AgentConnections connections, AgentReception reception, LiveClusters live, AgentEvents store,
-    PortalEvents portalEvents, Pacing pacing, IdentityClaims claims, CloneArbiter arbiter, TimeProvider time)
+    PortalEvents portalEvents, Pacing pacing, IdentityClaims claims, CloneArbiter arbiter, PortalClock clock, TimeProvider time)
     : Hub<IAgentClient>, IAgentHub
 {
     /// <summary>As <see cref="IAgentHub.Events"/> says.</summary>
@@ -128,6 +128,8 @@ public sealed class AgentHub(
             throw new HubException($"{events.Count} events at once; at most {MaxEvents} are taken.");
         return await store.StoreAsync(Me.Agent, events);
     }
+
+    public Task<string> Clock() => Task.FromResult(clock.Now.ToString());
 
     private void Publish(AgentConnection me, LiveCluster cluster, NodeReport report)
     {

@@ -48,8 +48,11 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
     private static Sentence Downtime(Notice notice, long ms)
     {
         var time = Duration(TimeSpan.FromMilliseconds(ms));
+        var low = Duration(TimeSpan.FromMilliseconds(notice.DowntimeLowMs ?? 0));
         return notice switch
         {
+            { DowntimeBound: DowntimeBounds.AtMost } when low == time => $"Downtime: {time}",
+            { DowntimeBound: DowntimeBounds.AtMost, DowntimeLowMs: > 0 } => $"Downtime: {low} to {time}",
             { DowntimeBound: DowntimeBounds.AtMost } => (Sentence)$"Downtime: at most {time}",
             { DowntimeBound: DowntimeBounds.AtLeast } => $"Downtime: at least {time}",
             { DowntimeMeasured: true } => $"Downtime: {time}, measured",

@@ -197,7 +197,7 @@ public sealed partial class AlertWatch(
         var news = events.Where(e => !AlertingEvents.IsAlertedPause(e, history))
             .Where(e => !AlertingEvents.IsSymptomOfPause(e, history, isPausedNow));
         var isStart = news.ToLookup(e => e.Kind == EventKind.GroupStarted);
-        var arrivals = Arrival.Of([.. isStart[true]], cluster.Events, status.Topology)
+        var arrivals = cluster.History.Arrivals(isStart[true])
             .Where(arrival => !AlertingEvents.IsToldByPause(arrival, cluster.Events)).ToList();
         return silencing.CoversCluster || isDeploying ? [] :
         [

@@ -39,6 +39,8 @@ internal sealed class FailoverNotices(IAlertWording words)
             DowntimeMs = worst.DowntimeMs is { } ms ? (long)Math.Round(ms) : null,
             DowntimeMeasured = worst.DowntimeMs is null ? null : worst.ClientGapMs is not null,
             DowntimeBound = worst.DowntimeBound,
+            DowntimeLowMs = worst.DowntimeLowMs,
+            DowntimeHighMs = worst.DowntimeHighMs,
             Link = FormattableString.Invariant($"{words.Link(cluster)}/failover/{story.Id}"),
         };
     }

@@ -52,7 +52,14 @@ internal sealed class ProblemNotices(IAlertWording words)
             .MaxBy(one => one.DowntimeMs);
         if (record?.DowntimeMs is null)
             return end;
-        return end with { DowntimeMs = record.DowntimeMs, DowntimeMeasured = record.Measured, DowntimeBound = record.DowntimeBound };
+        return end with
+        {
+            DowntimeMs = record.DowntimeMs,
+            DowntimeMeasured = record.Measured,
+            DowntimeBound = record.DowntimeBound,
+            DowntimeLowMs = record.DowntimeLowMs,
+            DowntimeHighMs = record.DowntimeHighMs,
+        };
     }
 
     /// <summary>The first alert stores what is sent with it, because Alertmanager may route it alone and gets it again and again.</summary>

@@ -4,7 +4,7 @@ using Npgsql;
 
 namespace ClusterPortal.Server.Data;
 
-/// <summary>The spans from which availability is computed. Writing one again extends it, so replicas need no lock.</summary>
+/// <summary>The spans from which availability is computed. Writing one again replaces it, so replicas need no lock.</summary>
 public sealed class AvailabilityStore(NpgsqlDataSource source)
 {
     public const int MostPerSubject = 20_000;
@@ -15,17 +15,14 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
 
     private const string Columns = "subject, id, state, started_at, ended_at, open, cause";
 
-    // In the order of the key, so that two replicas cannot deadlock. A gap keeps its place if its node's clock is corrected later.
-    // It shrinks only when a measurement replaces an estimate.
+    // In the order of the key, so that two replicas cannot deadlock.
     private const string Upsert =
         """
         INSERT INTO availability_spans AS s (cluster_id, subject, id, state, started_at, ended_at, open, cause)
         SELECT * FROM unnest($1::uuid[], $2::text[], $3::bigint[], $4::int[], $5::timestamptz[], $6::timestamptz[], $7::bool[], $8::text[])
         ORDER BY 1, 2, 3 ON CONFLICT (cluster_id, subject, id) DO UPDATE SET open = excluded.open, cause = excluded.cause,
-          ended_at = CASE WHEN s.id < 0 THEN s.started_at + (excluded.ended_at - excluded.started_at) ELSE excluded.ended_at END
-        WHERE s.id > 0 OR excluded.ended_at - excluded.started_at > s.ended_at - s.started_at
-          OR (excluded.cause LIKE '%"measured":true%' AND s.cause NOT LIKE '%"measured":true%')
-          OR (excluded.cause LIKE '%"pause.%' AND s.cause NOT LIKE '%"pause.%') -- by its message key: a pause is reported after its gaps
+          started_at = CASE WHEN s.id < 0 THEN excluded.started_at ELSE s.started_at END, ended_at = excluded.ended_at
+        WHERE s.open OR $9
         """;
 
     // A long served span is cut at the same time as the rest, or it would cover the outages that are deleted.
@@ -45,18 +42,12 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         """;
 
     /// <param name="spans">Each at most once.</param>
-    public async Task SaveAsync(IEnumerable<AvailabilitySpan> spans, CancellationToken cancellationToken)
-    {
-        foreach (var batch in spans.Chunk(2_000))
-        {
-            await using var command = source.Command(Upsert, Column(s => s.ClusterId), Column(s => s.Subject), Column(s => s.Id),
-                Column(s => (int)s.State), Column(s => s.From.ToUniversalTime()), Column(s => s.To.ToUniversalTime()),
-                Column(s => s.IsOpen), Column(CauseText));
-            await command.ExecuteNonQueryAsync(cancellationToken);
+    public Task SaveAsync(IEnumerable<AvailabilitySpan> spans, CancellationToken cancellationToken) =>
+        WriteAsync(spans, replacesEnded: true, cancellationToken);
 
-            T[] Column<T>(Converter<AvailabilitySpan, T> of) => Array.ConvertAll(batch, of);
-        }
-    }
+    /// <summary>The same, except that what is stored as ended stays as it is.</summary>
+    public Task CompleteAsync(IEnumerable<AvailabilitySpan> spans, CancellationToken cancellationToken) =>
+        WriteAsync(spans, replacesEnded: false, cancellationToken);
 
     /// <summary>The spans that touch a range, and the one with which the history of each subject begins.</summary>
     public Task<IReadOnlyList<AvailabilitySpan>> ReadAsync(
@@ -76,20 +67,30 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         await excess.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    /// <summary>Unlike <see cref="SaveAsync"/>, this can shorten and move an outage.</summary>
-    internal async Task CorrectAsync(AvailabilitySpan outage, CancellationToken cancellationToken)
+    internal async Task DeleteAsync(IReadOnlyList<AvailabilitySpan> spans, CancellationToken cancellationToken)
     {
+        if (spans.Count == 0)
+            return;
         await using var command = source.Command(
-            "UPDATE availability_spans SET started_at = $4, ended_at = $5, cause = $6 WHERE (cluster_id, subject, id) = ($1, $2, $3)",
-            outage.ClusterId, outage.Subject, outage.Id, outage.From, outage.To, CauseText(outage)!);
+            """
+            DELETE FROM availability_spans
+            WHERE (cluster_id, subject, id) IN (SELECT * FROM unnest($1::uuid[], $2::text[], $3::bigint[]))
+            """,
+            spans.Select(s => s.ClusterId).ToArray(), spans.Select(s => s.Subject).ToArray(), spans.Select(s => s.Id).ToArray());
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    internal async Task DeleteAsync(AvailabilitySpan span, CancellationToken cancellationToken)
+    private async Task WriteAsync(IEnumerable<AvailabilitySpan> spans, bool replacesEnded, CancellationToken cancellationToken)
     {
-        await using var command = source.Command(
-            "DELETE FROM availability_spans WHERE (cluster_id, subject, id) = ($1, $2, $3)", span.ClusterId, span.Subject, span.Id);
-        await command.ExecuteNonQueryAsync(cancellationToken);
+        foreach (var batch in spans.Chunk(2_000))
+        {
+            await using var command = source.Command(Upsert, Column(s => s.ClusterId), Column(s => s.Subject), Column(s => s.Id),
+                Column(s => (int)s.State), Column(s => s.From.ToUniversalTime()), Column(s => s.To.ToUniversalTime()),
+                Column(s => s.IsOpen), Column(CauseText), replacesEnded);
+            await command.ExecuteNonQueryAsync(cancellationToken);
+
+            T[] Column<T>(Converter<AvailabilitySpan, T> of) => Array.ConvertAll(batch, of);
+        }
     }
 
     /// <summary>The cause, with more members, which older portals ignore.</summary>
@@ -101,13 +102,17 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         (json["measured"], json["failover"]) = (span.IsMeasured, span.FailoverId);
         if (span.DowntimeBound is { } bound)
             json["bound"] = bound;
+        if (span.UnknownMs is { } unknown)
+            json["unknownMs"] = unknown;
         return json.ToJsonString();
     }
 
-    private static (OutageCause? Cause, bool IsMeasured, long? Failover, string? Bound) ReadCause(string text)
+    private static Particulars ReadCause(string text)
     {
-        var (cause, json) = (StoredJson.Read<OutageCause>(text), JsonNode.Parse(text)!);
-        return (cause, (bool?)json["measured"] ?? cause.Code == OutageCause.Probe, (long?)json["failover"], (string?)json["bound"]);
+        var cause = StoredJson.Read<OutageCause>(text);
+        var json = JsonNode.Parse(text)!;
+        var isMeasured = (bool?)json["measured"] ?? cause.Code == OutageCause.Probe;
+        return new(cause, isMeasured, (long?)json["failover"], (string?)json["bound"], (long?)json["unknownMs"]);
     }
 
     private async Task<IReadOnlyList<AvailabilitySpan>> QueryAsync(
@@ -123,10 +128,10 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         await using var command = source.Command(sql, cluster, range.From.ToUniversalTime(), range.To.ToUniversalTime(), operand);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
         var spans = new List<AvailabilitySpan>();
-        var causes = new Dictionary<string, (OutageCause?, bool, long?, string?)>(StringComparer.Ordinal);
+        var causes = new Dictionary<string, Particulars>(StringComparer.Ordinal);
         while (await reader.ReadAsync(cancellationToken))
         {
-            var (cause, isMeasured, failover, bound) = reader.GetValue(6) is not string text ? default
+            var (cause, isMeasured, failover, bound, unknownMs) = reader.GetValue(6) is not string text ? default
                 : causes.TryGetValue(text, out var known) ? known : causes[text] = ReadCause(text);
             spans.Add(new(cluster, reader.GetString(0), reader.GetInt64(1), (ServedState)reader.GetInt32(2),
                 new(reader.GetDateTime(3), TimeSpan.Zero), new(reader.GetDateTime(4), TimeSpan.Zero))
@@ -136,9 +141,12 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
                 IsMeasured = isMeasured,
                 FailoverId = failover,
                 DowntimeBound = bound,
+                UnknownMs = unknownMs,
             });
         }
 
         return spans;
     }
+
+    private readonly record struct Particulars(OutageCause? Cause, bool IsMeasured, long? Failover, string? Bound, long? UnknownMs);
 }

@@ -80,12 +80,12 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
         return await ReadAsync(reader, names, cancellationToken);
     }
 
-    /// <summary>By id, oldest first: what came after <paramref name="after"/>.</summary>
+    /// <summary>By id, oldest first: what came after <paramref name="after"/>, without facts.</summary>
     public async Task<IReadOnlyList<ClusterEvent>> AfterAsync(
         Guid clusterId, string cluster, long after, int limit, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        var rows = db.Events.AsNoTracking().Where(e => e.ClusterId == clusterId && e.Id > after);
+        var rows = db.Events.AsNoTracking().Where(e => e.ClusterId == clusterId && e.Id > after && e.Kind != EventKind.SignalChanged);
         return [.. (await rows.OrderBy(e => e.Id).Take(limit).ToListAsync(cancellationToken)).Select(r => Shape(r, cluster))];
     }
 
@@ -105,6 +105,8 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
             rows = rows.Where(e => e.Node == node);
         if (query.Kind is { Length: > 0 } kind)
             rows = rows.Where(e => e.Kind == kind);
+        else
+            rows = rows.Where(e => e.Kind != EventKind.SignalChanged);
         if (query.Severity is { } severity)
             rows = rows.Where(e => e.Severity >= (int)severity);
         if (query.At is { } at)

@@ -42,9 +42,15 @@ public sealed record Notice(string Id, string State, string Kind, string Severit
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? DowntimeMeasured { get; init; }
 
-    /// <value>at-most or at-least if the events show only this bound of the downtime; otherwise null.</value>
+    /// <value>at-most or at-least if the downtime is only this bound; otherwise null.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? DowntimeBound { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? DowntimeLowMs { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? DowntimeHighMs { get; init; }
 
     public required string Link { get; init; }
 

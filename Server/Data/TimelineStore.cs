@@ -9,12 +9,13 @@ public sealed class TimelineStore(NpgsqlDataSource source)
     public const int MostPerCluster = 5_000;
 
     // A portal that starts tells all recent moves again, some from events that have partly expired. The fuller telling stays.
+    // Of two equal ones the later wins, because late facts change a downtime.
     private const string Upsert =
         """
         INSERT INTO timelines AS t (cluster_id, id, group_name, started_at, details, story)
         SELECT * FROM unnest($1::uuid[], $2::bigint[], $3::text[], $4::timestamptz[], $5::int[], $6::text[]) ORDER BY 1, 2, 3
         ON CONFLICT (cluster_id, id, group_name) DO UPDATE SET details = excluded.details, story = excluded.story
-        WHERE excluded.details > t.details
+        WHERE excluded.details >= t.details
         """;
 
     private const string Forget =
@@ -58,5 +59,6 @@ public sealed class TimelineStore(NpgsqlDataSource source)
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    private static int Details(FailoverStory story) => story.Phases.Count + story.Candidates.Count + (story.ClientGapMs is null ? 0 : 1);
+    private static int Details(FailoverStory story) =>
+        story.Phases.Count + story.Candidates.Count + (story.ClientGapMs is null ? 0 : 1) + (story.DowntimeMs is null ? 0 : 1);
 }

@@ -139,6 +139,7 @@ public static class PortalServices
         services.AddHostedService<TrafficRollup>();
         services.AddSingleton<AvailabilityService>().AddSingleton<IncidentService>().AddSingleton<IncidentFiles>();
         services.AddHostedService<FirstStartRecorder>();
+        services.AddSingleton<PortalClock>();
         services.AddHostedService<AvailabilityRecorder>();
         services.AddHostedService<RestartRepair>();
     }

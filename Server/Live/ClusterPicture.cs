@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -47,8 +46,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private ImmutableHashSet<string> EnrolledNodes { get; init; } = ImmutableHashSet.Create<string>(StringComparer.Ordinal);
 
-    /// <value>Oldest first, in the order in which things happened.</value>
-    internal EventHistory History { get; private init; } = EventHistory.Empty;
+    internal ClusterHistory History { get; private init; } = ClusterHistory.Empty(Head.Topology);
 
     /// <value>What everybody may see of the topology.</value>
     private ClusterTopology Shown { get; init; } = Secrets.Hide(Head.Topology);
@@ -64,7 +62,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private bool UsesDefaultRecipients => DefaultRecipients.Count > 0 && Head.Topology.Alerts is { Mail.Count: 0, Webhooks.Count: 0 };
 
-    public ClusterPicture WithHead(ClusterHead head) => this with { Head = head, Shown = Secrets.Hide(head.Topology) };
+    public ClusterPicture WithHead(ClusterHead head) =>
+        this with { Head = head, Shown = Secrets.Hide(head.Topology), History = History.With(head.Topology) };
 
     public ClusterPicture WithReport(NodeReport report, DateTimeOffset at)
     {
@@ -113,7 +112,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     /// <summary>A database that has lost writes uses event ids again, so what was held would hide new events.</summary>
     public ClusterPicture WithOnlyEvents(IReadOnlyList<ClusterEvent> events, DateTimeOffset now, int held) =>
-        (this with { History = EventHistory.Empty }).WithEvents(events, now, held);
+        (this with { History = History.WithoutEvents() }).WithEvents(events, now, held);
 
     public ClusterPicture WithTrouble(string? trouble) => trouble == PortalTrouble ? this : this with { PortalTrouble = trouble };
 
@@ -122,6 +121,9 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         var history = History.With(events, held);
         return ReferenceEquals(history, History) ? this : (this with { History = history }).Told(now);
     }
+
+    internal ClusterPicture WithStored(IEnumerable<AvailabilitySpan> outages, DateTimeOffset now) =>
+        (this with { History = History.WithStored(outages) }).Told(now);
 
     /// <summary>What is told of a failover under way depends on the time, too.</summary>
     public ClusterPicture WithTick(DateTimeOffset now) => Stories.Exists(s => !s.Finished) ? Told(now) : this;
@@ -140,7 +142,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         Topology = Shown,
         Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))],
         Probes = Probes() is [_, ..] probes ? probes : null,
-        RecentEvents = History.Newest(ShownEvents),
+        RecentEvents = History.Events.Newest(ShownEvents),
         Failovers = Stories,
         Operations = Operations,
         Leaving = [.. EnrolledNodes.Where(IsLeaving).Order(StringComparer.Ordinal)],
@@ -161,15 +163,11 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private ClusterPicture Told(DateTimeOffset now)
     {
-        var stories = Failovers(History.Events, Head.Topology, now);
+        var stories = History.Failovers(ShownStories, now);
         if (stories.Count == 0 && Stories.Count == 0)
             return this;
         return this with { Stories = [.. stories.Select((s, i) => s with { Candidates = Known(s) ?? (stories.FindIndex(o => o.Group == s.Group) == i ? Reasons(s) : []) })] };
     }
-
-    /// <summary>The newest failovers that the events show.</summary>
-    internal static List<FailoverStory> Failovers(IReadOnlyList<ClusterEvent> events, ClusterTopology topology, DateTimeOffset now) =>
-        [.. FailoverStories.Tell(events, topology, Microseconds.Since1970(now)).Take(ShownStories)];
 
     private static bool IsOwnerGone(FailoverStory story) =>
         story.Cause == OrderCause.NodeLost || (story.Cause == EventKind.QuorumLost && story.From != story.To);

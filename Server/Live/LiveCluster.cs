@@ -50,7 +50,9 @@ public sealed class LiveCluster : IDisposable
     public ClusterHead Head => _picture.Head;
 
     /// <value>All that are held in memory, oldest first.</value>
-    internal IReadOnlyList<ClusterEvent> Events => _picture.History.Events;
+    internal IReadOnlyList<ClusterEvent> Events => _picture.History.Events.Events;
+
+    internal ClusterHistory History => _picture.History;
 
     /// <value>Knows the secrets of every revision that this replica has seen, and of the recent ones before them.</value>
     public Redactor Redactor => _redactor;
@@ -192,6 +194,10 @@ public sealed class LiveCluster : IDisposable
     /// <summary>The history as it was read at the start, or after a time without the database.</summary>
     public void Reloaded(IReadOnlyList<ClusterEvent> events) =>
         Write(p => p.WithOnlyEvents(_redactor.Clean(events), _time.GetUtcNow(), _all.HeldEvents));
+
+    /// <summary>The outages in the database, for moves whose facts are not held.</summary>
+    internal void Stored(IReadOnlyList<AvailabilitySpan> outages) =>
+        Write(p => outages.Count == 0 ? p : p.WithStored(outages, _time.GetUtcNow()));
 
     public void Alerted(ClusterAlerts alerts) => Write(p => p.WithAlerts(alerts));
 

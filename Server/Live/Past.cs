@@ -10,7 +10,9 @@ namespace ClusterPortal.Server.Live;
 /// one. Otherwise the last picture is confirmed every minute. Events and failovers of its time are told anew from the history.
 /// Of several replicas, one takes a cluster's pictures.
 /// </summary>
-public sealed partial class Past(PictureStore pictures, EventStore events, LiveClusters live, Database database, TimeProvider time, ILogger<Past> log) : BackgroundService
+public sealed partial class Past(
+    PictureStore pictures, EventStore events, AvailabilityStore spans, LiveClusters live, Database database, TimeProvider time,
+    ILogger<Past> log) : BackgroundService
 {
     private const int MostPerStatement = 20;
 
@@ -30,12 +32,15 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
         var picture = Continued(found.Status, at < found.Until ? at : found.Until);
         var page = await events.PageAsync(cluster.Head.Id, cluster.Head.Name, new(Limit: EventStore.MaxPage, At: at), cancellationToken);
         var history = cluster.WithoutSecrets(page).Events;
+        var told = new TimeRange(history.Count > 0 ? history[^1].At.AddDays(-1) : at, at);
+        var moves = ClusterHistory.Empty(picture.Topology).With(history, ClusterPicture.HeldEvents)
+            .WithStored(await spans.OutagesAsync(cluster.Head.Id, told, cancellationToken));
         var past = picture with
         {
             Topology = cluster.Head.Hide(picture.Topology, picture.Cluster.Revision), // less may have counted as secret then
             Nodes = [.. picture.Nodes.Select(n => n.Report is { } report ? n with { Report = cluster.Redactor.Clean(report) } : n)],
             RecentEvents = [.. history.Take(ClusterPicture.ShownEvents)],
-            Failovers = ClusterPicture.Failovers([.. history.Reverse()], picture.Topology, at),
+            Failovers = moves.Failovers(ClusterPicture.ShownStories, at),
         };
         return ClusterView.Judged(past, picture.Problems);
     }

@@ -19,6 +19,9 @@ public interface IAgentHub
 
     /// <summary>History, in order, at most 200 at a time and under 60 kB. Answers the highest sequence stored durably: what is above is sent again.</summary>
     Task<long> Events(IReadOnlyList<NodeEvent> events);
+
+    /// <summary>A reading of the portal's clock, by which the agent's facts are dated. Portals before 0.7.0 lack this call.</summary>
+    Task<string> Clock() => Task.FromResult("");
 }
 
 /// <summary>What the portal may call on an agent. All of it can come twice, late or out of order without harm.</summary>

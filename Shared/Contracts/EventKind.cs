@@ -344,6 +344,12 @@ public static class EventKind
     /// <manual section="vips" fields="target, gapMs, by"/>
     public const string ClientGapEnded = "client-gap-ended";
 
+    /// <summary>
+    /// A fact from which <see href="served.md#the-downtime-of-a-failover">downtime</see> is computed. Only a search for this kind lists it.
+    /// </summary>
+    /// <manual section="vips" fields="signal, node, subjects, value"/>
+    public const string SignalChanged = "signal-changed";
+
     /// <summary>A real server failed its health check.</summary>
     /// <manual section="balancing" fields="service, server, detail"/>
     public const string CheckFailed = "check-failed";

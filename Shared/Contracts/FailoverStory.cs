@@ -30,11 +30,17 @@ public sealed record FailoverStory
     /// <value>The gap that a probe measured: 0 if it lost nothing, null if none watched.</value>
     public double? ClientGapMs { get; init; }
 
-    /// <value>The measured gap, or without one an estimate from the nodes' events; null: unknown, or the move has not ended.</value>
+    /// <value>The high end of the downtime, or without one its low end; null: unknown, or the move has not ended.</value>
     public double? DowntimeMs { get; init; }
 
-    /// <value>at-most or at-least if the events show only this bound of the downtime; otherwise null.</value>
+    /// <value>at-most if downtimeMs is the high end of a range, and at-least if there is no high end; otherwise null.</value>
     public string? DowntimeBound { get; init; }
+
+    /// <value>Clients lost at least this; null if the downtime is unknown, or was recorded before 0.7.0.</value>
+    public long? DowntimeLowMs { get; init; }
+
+    /// <value>Clients lost at most this; null also if nothing bounds the downtime.</value>
+    public long? DowntimeHighMs { get; init; }
 
     /// <value>The steps so far, in order.</value>
     public IReadOnlyList<FailoverPhase> Phases { get; init; } = [];

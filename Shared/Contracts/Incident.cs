@@ -11,10 +11,16 @@ public sealed record Incident(DateTimeOffset StartedAt, OutageCause Cause)
     /// <value>The sum of the gaps of the group or service that fared worst; null if it is unknown.</value>
     public long? DowntimeMs { get; init; }
 
-    /// <value>at-most or at-least if the events show only this bound of the downtime; otherwise null.</value>
+    /// <value>at-most if downtimeMs is the high end of a range, and at-least if there is no high end; otherwise null.</value>
     public string? DowntimeBound { get; init; }
 
-    /// <value>A probe measured all of the downtime. Otherwise it is estimated from the nodes' events and reports.</value>
+    /// <value>Clients lost at least this; null if the downtime is unknown, or was recorded before 0.7.0.</value>
+    public long? DowntimeLowMs { get; init; }
+
+    /// <value>Clients lost at most this; null also if nothing bounds the downtime.</value>
+    public long? DowntimeHighMs { get; init; }
+
+    /// <value>A probe measured all of the downtime. Otherwise it comes from what the nodes knew.</value>
     public bool Measured { get; init; }
 
     /// <value>It is a move or restart that no fault caused, and that took at most a minute.</value>
@@ -43,8 +49,12 @@ public sealed record Incident(DateTimeOffset StartedAt, OutageCause Cause)
 /// <param name="Subject">The name of the group or service.</param>
 /// <param name="DowntimeMs">The sum of its gaps.</param>
 /// <param name="Measured">A probe measured all of them.</param>
-/// <param name="DowntimeBound">at-most or at-least if the events show only this bound; otherwise null.</param>
-public sealed record ShorterDowntime(string Subject, long DowntimeMs, bool Measured, string? DowntimeBound);
+/// <param name="DowntimeBound">at-most or at-least if that is only a bound; otherwise null.</param>
+public sealed record ShorterDowntime(string Subject, long DowntimeMs, bool Measured, string? DowntimeBound)
+{
+    /// <value>Its clients lost at least this; null if it was recorded before 0.7.0.</value>
+    public long? DowntimeLowMs { get; init; }
+}
 
 /// <summary>A revision or an operator's action shortly before an incident. It need not be the cause.</summary>
 /// <param name="At">When it was made.</param>

@@ -91,7 +91,8 @@ public static class ReportState
         && b == a with { DeferredEdit = b.DeferredEdit };
 
     private static bool Same(PeerReport a, PeerReport b) =>
-        All(a.Paths, b.Paths, Same) && b == a with { Paths = b.Paths, LastHeardMs = b.LastHeardMs, Missed = b.Missed };
+        All(a.Paths, b.Paths, Same)
+        && b == a with { Paths = b.Paths, LastHeardMs = b.LastHeardMs, Missed = b.Missed, LastWord = b.LastWord };
 
     private static bool Same(PathReport a, PathReport b) => b == a with
     {

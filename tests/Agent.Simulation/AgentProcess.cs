@@ -2,7 +2,6 @@ using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Contracts;
 
@@ -23,18 +22,12 @@ public sealed partial class AgentProcess
     private readonly Queue<Effect> _effects = new();
     private readonly List<Effect> _produced = [];
     private readonly List<Action> _onResume = [];
-    private readonly byte[] _buffer = new byte[HeartbeatCodec.MaxLength];
-    private readonly KeyChoice _keys = new();
-    private readonly List<int> _sealWith = [];
     private readonly VipFilterControl _gate;
     private readonly GroupRunner _groups;
     private readonly PlannedStops _stops;
     private readonly Action _pump;
-    private HeartbeatReader? _reader;
     private Instant _timerFor = Instant.Never;
     private bool _pumpPending;
-    private long _diskFreeAt;
-    private StatePersisted? _refused;
     private (long Since, int Count) _ticks;
 
     public AgentProcess(Cluster cluster, Machine machine, NodeStart start)
@@ -58,6 +51,7 @@ public sealed partial class AgentProcess
         _stops = new PlannedStops(machine.Name, _groups, new SimulatedResets(this, AwaitResets), _gate, _addresses, ThenRelease);
         Decisions = new DecisionChecker(this);
         _pump = Pump;
+        StartSignals();
         Follow(start.Topology);
         Enqueue(new FilterChanged(_filter.IsComplete));
         ArmTimer();
@@ -150,9 +144,16 @@ public sealed partial class AgentProcess
     public void Enqueue(Datagram packet, int path)
     {
         if (!Paused && !_pumpPending && _inputs.Count == 0 && _effects.Count == 0)
+        {
+            BeginTurn();
             Hear(packet, path);
+            SampleSignals(packet);
+        }
         else if (_inputs.Count < InputsMax)
+        {
             _inputs.Enqueue((packet, path));
+        }
+
         if (_effects.Count > 0)
             PumpAfter(Moment);
     }
@@ -217,6 +218,8 @@ public sealed partial class AgentProcess
         _pumpPending = false;
         if (!Alive || Paused)
             return;
+        BeginTurn();
+        object? taken = null;
         if (_effects.TryPeek(out var effect) && effect is RenewLease && BeforeNextCall is not null)
         {
             CallFollows();
@@ -233,9 +236,11 @@ public sealed partial class AgentProcess
         }
         else if (_inputs.TryDequeue(out var next))
         {
+            taken = next.What;
             Take(next.What, next.Path);
         }
 
+        SampleSignals(taken);
         if (_effects.Count > 0 || _inputs.Count > 0)
             PumpAfter(Moment);
     }
@@ -269,33 +274,6 @@ public sealed partial class AgentProcess
                 CleanUpAfter(input);
                 break;
         }
-    }
-
-    private void Hear(Datagram packet, int path)
-    {
-        if (_reader is null || _reader.Roster.Count != Core.Roster.Count)
-            _reader = _cluster.Network.ReaderFor(Core.Roster);
-        if (Exchange(packet, path, _reader) || TakeExclusion(packet, path, _reader)
-            || !_machine.Keys.Holds(packet.Key) || packet.Read(_reader) is not { } heartbeat)
-            return;
-        _keys.Received(heartbeat.Sender, packet.Key, _machine.Now);
-        if (_exchange?.Awaits(Core.Roster[heartbeat.Sender], _machine.Now) == true && Core.CanWaitFor(heartbeat.Sender))
-            return;
-        if (_machine.Outdated)
-            heartbeat = FirstVersion(heartbeat);
-        if (_machine.SkipsReplicaData)
-        {
-            var records = heartbeat.Replicas.Select(entry => entry with { Record = entry.Record with { Data = null } });
-            heartbeat = heartbeat with { Replicas = [.. records] };
-        }
-
-        if (_cluster.LogPackets)
-            _cluster.Trace.Write(_machine.Name, $"    <= {Core.Roster[heartbeat.Sender]} #{heartbeat.Sequence} path {path}");
-        var news = !Core.IsLatest(heartbeat);
-        Lease.Hear(heartbeat);
-        Step(new PacketReceived(heartbeat, path));
-        if (news && Core.IsLatest(heartbeat))
-            Lease.Believe(heartbeat);
     }
 
     /// <summary>What only speaks is done at once; the rest waits for its turn.</summary>
@@ -380,83 +358,4 @@ public sealed partial class AgentProcess
         else
             _cluster.Trace.Write(_machine.Name, $"    -> {effect}");
     }
-
-    private void Send(Heartbeat packet)
-    {
-        Lease.Sent(packet);
-        if (packet.LeaseReleased)
-            _cluster.Gates.Released(this);
-        if (_machine.Outdated)
-            packet = FirstVersion(packet);
-        if (!_machine.IsClone || !packet.Accepted.Id.IsNone) // terms that nobody listens to do not count
-            _cluster.Views.Sent(this, packet);
-        var bytes = _buffer[..HeartbeatCodec.Encode(packet, Core.Roster, _buffer)];
-        _cluster.Trace.Add(bytes);
-        if (_cluster.LogPackets)
-            _cluster.Trace.Write(_machine.Name, $"    => {PacketText.Of(packet, Core.Roster)}");
-        _keys.Choose(_machine.Keys.Held, _machine.Keys.SendWith, _machine.Now, _sealWith);
-        foreach (var key in _sealWith)
-            Send(new Datagram(bytes, _machine.Keys.Held[key].Id));
-    }
-
-    private void Send(Datagram datagram)
-    {
-        for (var to = 0; to < _cluster.Machines.Count; to++)
-        {
-            for (var path = 0; SendsTo(to) && path < _cluster.Paths; path++)
-                _cluster.Network.Send(_machine.Index, to, path, datagram);
-        }
-    }
-
-    private static Heartbeat FirstVersion(Heartbeat packet) => packet with
-    {
-        LongestGrant = TimeSpan.Zero,
-        Moves = [],
-        Fenced = [],
-        Polls = default,
-        Replicas = [],
-        Attributes = null,
-        Watchdogs = [],
-        Boot = 0,
-        LeaseReleased = false,
-        AcceptsRelease = false,
-        Groups =
-        [
-            .. packet.Groups.Select(word => word with { Migration = default, Eligibility = default, Probe = default, StagesOn = null })
-                .Select(word => word with { Proven = 0, ResumesUnedited = false }),
-        ],
-    };
-
-    /// <summary>One write after the other.</summary>
-    private void Persist(PersistState persist)
-    {
-        var takes = _cluster.HostRandom.Between(TimeSpan.FromMicroseconds(50), _cluster.Speed.DiskMax);
-        _diskFreeAt = Math.Max(_diskFreeAt, _cluster.Scheduler.Now) + takes.Ticks;
-        _cluster.Scheduler.At(_diskFreeAt, () => Work(() => Store(persist.State)));
-    }
-
-    /// <summary>While the disk refuses, the newest state is tried again.</summary>
-    private void Store(StatePersisted state)
-    {
-        var refused = _refused;
-        _refused = _machine.DiskFails ? state : null;
-        if (!_machine.DiskFails)
-        {
-            _machine.Write(state);
-            Work(() => Enqueue(state));
-        }
-        else if (refused is null)
-        {
-            RetryWrite();
-        }
-    }
-
-    private void RetryWrite() => _cluster.Scheduler.After(TimeSpan.FromSeconds(2), () => Guarded(() =>
-    {
-        if (_refused is { } state)
-            Store(state);
-        Enqueue(new DiskChanged(Fails: _refused is not null));
-        if (_refused is not null)
-            RetryWrite();
-    }));
 }

@@ -92,6 +92,9 @@ public sealed partial class Cluster
     /// <value>Hears every event that an agent says, and whose.</value>
     public Action<string, EmitEvent>? Listener { get; set; }
 
+    /// <value>The agents that start from now on also tell the listener their facts, by their own clocks.</value>
+    public bool TellsFacts { get; set; }
+
     /// <value>The orders that named a cause, such as "stop standby", oldest first.</value>
     public List<(string Group, string Order)> Causes { get; } = [];
 

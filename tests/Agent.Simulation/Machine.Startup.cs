@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Startup;
 using ClusterPortal.Agent.Simulation.Hosts;
+using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
@@ -12,6 +13,9 @@ public sealed partial class Machine
 
     /// <value>What the portal says when an agent of this machine asks it, as each one does at its start.</value>
     public PortalRevoked? PortalAnswer { get; set; }
+
+    /// <value>As in signals.json, with the true time of the last confirmation.</value>
+    internal (List<(SignalKey Key, SignalValue Value)> Values, long At) StoredSignals { get; set; } = ([], 0);
 
     public void StartAgent()
     {

@@ -1,6 +1,5 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
-using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -25,21 +24,6 @@ public sealed class FailoverStoriesTests
         Assert.Equal(["lb2", "web1"], story.Phases[0].SaidBy);
         Assert.Equal(["192.0.2.100"], story.Addresses);
         Assert.Equal(_events.Single(e => e is { Kind: EventKind.HeartbeatMissed, Node: "lb2" } && e.Data["count"] == "1").Id, story.Id);
-    }
-
-    [Theory]
-    [InlineData("the cable of eth0 is out", "condition.no-carrier", true)]
-    [InlineData("eth0 has no carrier", null, true)]
-    [InlineData("the modem has no carrier", "other", false)]
-    public void A_pulled_cable_is_known_by_its_key_or_by_an_old_agents_English(string reason, string? key, bool isDated)
-    {
-        Runs("lb1", at: 0);
-        var said = KeyedText.Link(reason, key is null ? null : new KeyedMessage { Key = key });
-        Say("lb1", 9_400, EventKind.GroupFailed, ("group", "vip"), ("reason", said));
-        PowerLoss();
-        _events.RemoveAll(e => e.Node == "client");
-
-        Assert.Equal(isDated, Tell(20_000)[0] is { DowntimeMs: > 2_000, DowntimeBound: not DowntimeBounds.AtLeast });
     }
 
     [Fact]
@@ -79,7 +63,7 @@ public sealed class FailoverStoriesTests
         var sample = Samples.Topology("c");
         Group mail = new() { Name = "mail", Resources = [new IpResource { Name = "mx", Address = "192.0.2.200" }] };
 
-        var stories = FailoverStories.Tell(_events, sample with { Groups = [.. sample.Groups, mail] }, 20_000 * Ms);
+        var stories = Tell(_events, sample with { Groups = [.. sample.Groups, mail] }, 20_000);
         Assert.Equal(downtime, Assert.Single(stories, s => s is { Group: "vip", Cause: "node-dead" }).ClientGapMs);
     }
 
@@ -148,7 +132,7 @@ public sealed class FailoverStoriesTests
         Runs("lb2", at: 100);
         Say("lb2", 5_000, EventKind.GroupStopping, ("group", "vip"), ("reason", "revision"));
         var clone = new Group { Name = "vip", Resources = [new SystemdResource { Name = "web", Unit = "nginx", OnEveryMember = true }] };
-        Assert.Empty(FailoverStories.Tell(_events, Samples.Topology("c") with { Groups = [clone] }, 60_000 * Ms));
+        Assert.Empty(Tell(_events, Samples.Topology("c") with { Groups = [clone] }, 60_000));
     }
 
     [Fact]
@@ -173,7 +157,7 @@ public sealed class FailoverStoriesTests
         var alone = Tell(20_000).First(s => s.Cause == "node-dead");
         var batch = new Dictionary<string, string>(StringComparer.Ordinal) { ["address"] = "192.0.2.1", ["more"] = "999" };
         var batched = _events.ConvertAll(e => e.Data.ContainsKey("address") ? e with { Data = batch } : e);
-        var story = FailoverStories.Tell(batched, Samples.Topology("c"), 20_000 * Ms).First(s => s.Cause == "node-dead");
+        var story = Tell(batched, Samples.Topology("c"), 20_000).First(s => s.Cause == "node-dead");
         Assert.Equal(alone.Phases.Select(p => (p.Phase, p.AtMs)), story.Phases.Select(p => (p.Phase, p.AtMs)));
         Assert.Equal(alone.Lanes.Single(l => l.Kind == "address").Spans, story.Lanes.Single(l => l.Kind == "address").Spans);
     }
@@ -404,7 +388,7 @@ public sealed class FailoverStoriesTests
         PowerLoss();
         var (topology, added) = (Samples.Topology("c"), new IpResource { Name = "second", Address = "192.0.2.101" });
         topology = topology with { Groups = [topology.Groups[0] with { Resources = [.. topology.Groups[0].Resources, added] }] };
-        Assert.Equal(["192.0.2.100"], FailoverStories.Tell(_events, topology, 90_000 * Ms)[0].Addresses);
+        Assert.Equal(["192.0.2.100"], Tell(_events, topology, 90_000)[0].Addresses);
     }
 
     private static IEnumerable<string?> Reasons(ClusterPicture picture) =>
@@ -424,7 +408,10 @@ public sealed class FailoverStoriesTests
 
     private static DateTimeOffset At(long ms) => DateTimeOffset.UnixEpoch.AddMilliseconds(ms);
 
-    private IReadOnlyList<FailoverStory> Tell(long nowMs) => FailoverStories.Tell(_events, Samples.Topology("c"), nowMs * Ms);
+    private List<FailoverStory> Tell(long nowMs) => Tell(_events, Samples.Topology("c"), nowMs);
+
+    private static List<FailoverStory> Tell(List<ClusterEvent> events, ClusterTopology topology, long nowMs) =>
+        ClusterHistory.Empty(topology).With(events, ClusterPicture.HeldEvents).Failovers(ClusterPicture.ShownStories, At(nowMs));
 
     /// <summary>lb1 falls silent at 10 s, is dead at 11.25 s, and lb2 serves from 11.31 s.</summary>
     private void PowerLoss()

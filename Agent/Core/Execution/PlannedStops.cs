@@ -30,6 +30,10 @@ public sealed class PlannedStops(
             _served.Remove(served.Group);
     }
 
+    /// <summary>Its stop has been ordered, and its clients are already being turned away.</summary>
+    internal bool IsLeaving(string group) =>
+        _demoting.ContainsKey(group) || (_held.TryGetValue(group, out var held) && held.Order is StopGroup);
+
     /// <summary>A group's orders keep their sequence, so a second one ends the wait of the first.</summary>
     public void Take(string group, Effect order, ClusterTopology topology)
     {

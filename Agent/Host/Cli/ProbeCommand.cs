@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using ClusterPortal.Agent.Core.Signals;
 using ClusterPortal.Agent.Host.Daemon.Settings;
 using ClusterPortal.Agent.Host.Health.Probing;
 using ClusterPortal.Agent.Host.Health.Verification;
@@ -64,18 +65,19 @@ internal static class ProbeCommand
         using var key = state.ReadKey() ?? throw AgentStart.NotEnrolled(state);
         using var events = new EventLog(() => EventSpool.Open(state.EventsFolder), new HybridClock(time), time, loggers.CreateLogger("event"));
         events.Open();
-        using var probe = target is null ? null : new ClientProbe(target, interval, events);
+        var incarnation = AgentStart.NewIncarnation();
+        var signals = new SignalLog(identity.Node, incarnation.ToString("x16", provider: null), events);
+        using var probe = target is null ? null : new ClientProbe(target, interval, events) { Signals = signals };
         using var disk = new Worker("disk");
         using var verifier =
             new VipVerifier(identity.Node, new LinuxVipClient(), new(state, disk), time, () => { }, loggers.CreateLogger<VipVerifier>());
-        var incarnation = AgentStart.NewIncarnation();
         events.Emit(EventKind.AgentStarted, EventSeverity.Info, ("version", AgentVersion.Text), ("incarnation", incarnation.ToString("x16", provider: null)));
         var duties = new ProbeDuties(identity, incarnation.ToString("x16", provider: null), probe, verifier, time);
         probe?.Start();
         SystemdNotify.Ready("probing " + (target?.ToString() ?? "the VIPs"));
+        var forPortal = new PortalDuties(duties, duties, duties) { SetTargets = duties.SetTargets, Signals = signals };
         var link = SettingsOption.PortalOf(settings, state, identity) is { } portal
-            ? new PortalLink(identity, portal, key, events, new(duties, duties, duties) { SetTargets = duties.SetTargets }, loggers, time)
-                .RunAsync(stop)
+            ? new PortalLink(identity, portal, key, events, forPortal, loggers, time).RunAsync(stop)
             : Task.CompletedTask;
         await Task.Delay(Timeout.InfiniteTimeSpan, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         SystemdNotify.Stopping();

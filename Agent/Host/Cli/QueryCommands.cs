@@ -26,6 +26,7 @@ internal static class QueryCommands
             .. GetVerb.OfStatus.Select(verb =>
                 Run(new(verb.Name, verb.Description), (args, printer) => verb.Print(new(Status(args), now: null), printer))),
             Run(GetVerb.Topology(), PrintTopology),
+            Run(GetVerb.Failovers(), PrintFailovers),
             Run(GetVerb.Readiness(), PrintReadiness),
         ]),
         Run(PreviewVerb.Build(), Preview),
@@ -52,6 +53,9 @@ internal static class QueryCommands
         var topology = JsonNode.Parse(CanonicalJson.Write(Status(args).Topology))!;
         printer.Print(topology, () => YamlText.Lines(topology));
     }
+
+    private static void PrintFailovers(ParseResult args, Printer printer) =>
+        FailoverHistory.Read(args.GetRequiredValue(ChangeSession.StateFolder), Status(args)).Print(printer);
 
     private static void PrintReadiness(ParseResult args, Printer printer)
     {

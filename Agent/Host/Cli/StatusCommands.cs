@@ -38,7 +38,7 @@ internal static class StatusCommands
                 throw new AgentException("--check needs a command that ends. Leave out --watch.", ExitCodes.Usage);
             for (string? shown = null; parsed.GetValue(Flags.Watch); await Task.Delay(Interval, time, cancel))
                 shown = Refresh(parsed, shown);
-            var isHealthy = ControlCommands.Show(await ReadSettledAsync(parsed, time, cancel)).Healthy;
+            var isHealthy = ControlCommands.Show(WithLastMove(await ReadSettledAsync(parsed, time, cancel), parsed)).Healthy;
             return !parsed.GetValue(Flags.CheckHealth) || (isHealthy ?? throw new AgentException(
                 "The running agent is too old for --check. Run: clusterportal-agent restart")) ? ExitCodes.Ok : (int)ExitCode.Unhealthy;
         });
@@ -96,6 +96,23 @@ internal static class StatusCommands
         }
 
         return response;
+    }
+
+    /// <summary>Only for a person who reads the table, because it takes another round of questions.</summary>
+    private static ControlResponse WithLastMove(ControlResponse status, ParseResult parsed)
+    {
+        var state = parsed.GetRequiredValue(ChangeSession.StateFolder);
+        var isTable = parsed.GetValue(Flags.Output) == "table" && !parsed.GetValue(Json);
+        if (!isTable || parsed.GetValue(Flags.CheckHealth) || !status.Ok || ControlPaths.IsForbidden(state))
+            return status;
+        try
+        {
+            return status with { Text = status.Text + FailoverHistory.Read(state, ActionWatch.Look(state, []).View.Status).LastMove() };
+        }
+        catch (AgentException)
+        {
+            return status; // the node has no topology yet, or its agent is older
+        }
     }
 
     /// <summary>The running agent knows since when a handover has lasted.</summary>

@@ -69,7 +69,12 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _alerts = new(_state, View, _peers.NewClient());
         Control = Commands(commands, status);
         _peers.Serve(Control.AnswerMember);
-        Duties = new(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys), Judged = _loop.Judged };
+        Duties = new(status, _revisions, Control)
+        {
+            Held = () => new(Memory.Revision, Memory.Keys),
+            Judged = _loop.Judged,
+            Signals = _state.Signals,
+        };
 
         Startup.Announce(host.State, host.IncarnationText, Events, log);
         Startup.WarmUp(Memory.Topology, _state.Node, host.Kernel);
@@ -157,7 +162,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
                 _resources.Coordinated,
             _inspection.SupportFiles, () => Memory.Redactor, _alerts, _health.Unserved,
             new(host.State, Memory, _revisions, status, relay),
-            new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time), _rollouts);
+            new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time), _rollouts, _peers.Clocks);
     }
 
     private void EndObserving(CutOverCommands cutOver)
@@ -176,6 +181,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         PortalIsAway = _state.Host.PortalIsAway,
         ResetsClients = _state.Host.ResetsClients,
         Events = Events,
+        Signals = _state.Signals,
         Board = _state.Board,
         Lease = _state.Lease,
         Persist = _state.CoreWriter.Persist,

@@ -19,6 +19,7 @@ internal sealed class DirectingPart : IBalancer, IReportSource, IAsyncDisposable
             new DirectorMemory(host.State.DirectorFile), state.Events, state.Board.Changed, host.Loggers)
         {
             ReadinessChanged = state.Conditions.RaiseSoon,
+            Signals = new(state.Signals),
         };
         state.Board.Published += report => Director.Hear(report.Peers, report.Membership.Quorate);
     }

@@ -102,6 +102,9 @@ public sealed partial class Director : IAsyncDisposable
     /// <value>An answer of <see cref="FailbackWaitsFor"/> has changed. Must not block.</value>
     internal Action? ReadinessChanged { get; init; }
 
+    /// <value>Null: no facts are told.</value>
+    internal ServiceSignals? Signals { get; init; }
+
     /// <summary>
     /// Why this node cannot balance and how to fix that; null: it can. Readable from any thread, and rechecked every 3 s.
     /// </summary>
@@ -138,6 +141,7 @@ public sealed partial class Director : IAsyncDisposable
         _declared = topology.Nodes.Any(n => n.Name == _node) ? new DeclaredServices(topology) : DeclaredServices.None;
         _needsTable = Active && topology.Groups.Any(g => g.Resources.OfType<DirectorResource>().Any());
         _transitions.Follow(Services);
+        Signals?.Follow(Services, LeaseClock.Now);
         _removed.Follow(before, Services);
         _selfTests.Follow(topology, Services);
         _admission.Follow(Services);
@@ -377,6 +381,7 @@ public sealed partial class Director : IAsyncDisposable
         // The connections of a server expired here when it left the table, but the owner may never have seen it fail.
         if (standby && before is not null && entry.Destinations.Count > before.Destinations.Count)
             _outdated.Add(declared.Group.Name);
+        Signals?.Sample(declared, entry, _health, LeaseClock.Now);
         return entry;
     }
 

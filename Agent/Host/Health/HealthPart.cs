@@ -35,6 +35,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
                     SawServers = director.SeeTraffic,
                 },
                 Membership = () => state.Board.Latest,
+                Signals = new(state.Signals),
             };
         _ports = host.VipClient is null ? null : new(state.Node, host.State, state.Board, state.Log<PortWatch>());
         Unserved = new(peers.NewClient(), report, state.Board, state.Loop.Post, state.Log<UnservedGroups>())
@@ -50,6 +51,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
         };
         Conditions = new(state.Node, host.Kernel, needs, state.Events, host.Time, state.Loop.Post)
         {
+            Signals = new(state.Signals),
             Rating = resources.Rate,
             Access = resources.Obstacles,
             Delivery = (topology, groups) => privileges.AddMarks(vips.Delivery.Conditions(groups), groups)

@@ -27,11 +27,15 @@ internal sealed class PeersPart : IDisposable
         _state = state;
         Packets = new(cluster, state.Events.Clock, Counters);
         ObserverPaths = new(state.Node, () => new PacketGate(cluster, state.Events.Clock, new()), Take, state.Log<PathSet>());
+        Clocks = new(state.Signals, NewClient(), state.Topology);
+        state.Board.Published += Clocks.Follow;
     }
 
     public AgentCounters Counters { get; } = new();
 
     public PacketGate Packets { get; }
+
+    public PeerClocks Clocks { get; }
 
     /// <value>Carries commands while this node observes, and so has no loop.</value>
     public RelayOnlyPaths ObserverPaths { get; }
@@ -57,6 +61,7 @@ internal sealed class PeersPart : IDisposable
 
     public void Dispose()
     {
+        Clocks.Dispose();
         ObserverPaths.Dispose();
         _commands.Dispose();
         _clients.ForEach(client => client.Dispose());

@@ -247,6 +247,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             var (group, resource, failed, cancellation) = monitoring;
             if (cancellation.IsCancellationRequested)
                 return;
+            var began = LeaseClock.Now;
             var word = Control(resource).Ask(cancellation);
             if (resource.Has(ResourceTraits.RoutingEntry) && word?.Condition is ResourceCondition.Stopped)
                 word = Restore(group, resource, cancellation);
@@ -264,8 +265,8 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
             Say(group, resource, runs ? GroupState.Started : GroupState.Failed, word.Detail, word.IsImpaired);
             if (monitoring.Well && !runs)
-                failed(new GroupFailure(group, resource.Name, word.Detail) { NeedsAnotherNode = word.Unreachable });
-            MonitorLater(monitoring with { Well = runs, TransitionSince = null });
+                failed(new GroupFailure(group, resource.Name, word.Detail) { NeedsAnotherNode = word.Unreachable, WellAt = monitoring.WellAt });
+            MonitorLater(monitoring with { Well = runs, WellAt = runs ? began : monitoring.WellAt, TransitionSince = null });
         });
 
     /// <summary>Network managers flush routes, and looking is cheap.</summary>
@@ -352,6 +353,9 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     private sealed record Monitoring(string Group, Resource Resource, Action<GroupFailure> Failed, CancellationToken Cancellation)
     {
         public bool Well { get; init; } = true;
+
+        /// <value>When the last good status call began. The start has made the first.</value>
+        public Instant WellAt { get; init; } = LeaseClock.Now;
 
         /// <value>Since when somebody else has been restarting it, for example a package upgrade.</value>
         public Instant? TransitionSince { get; init; }

@@ -44,6 +44,9 @@ public sealed partial class StateDirectory
     /// <summary>What the director changed of the node, and what was there before.</summary>
     public string DirectorFile => In("director.json");
 
+    /// <value>See <see cref="SignalMemory"/>.</value>
+    internal string SignalsFile => In("signals.json");
+
     /// <summary>What was found damaged so far, in words.</summary>
     public IReadOnlyList<Sentence> Damage => _damage;
 

@@ -13,5 +13,6 @@ namespace ClusterPortal.Agent.Host.State;
 [JsonSerializable(typeof(HeartbeatKey[]))]
 [JsonSerializable(typeof(LostEdit[]))]
 [JsonSerializable(typeof(StoredSecrets))]
+[JsonSerializable(typeof(StoredSignals))]
 [JsonSerializable(typeof(string[]))]
 internal sealed partial class StateJson : JsonSerializerContext;

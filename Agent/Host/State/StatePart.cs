@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Signals;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
@@ -18,6 +19,10 @@ internal sealed class StatePart : IReportSource, IDisposable
         };
         Memory = new(host.State, host.Identity, Events);
         CoreWriter = new(host.State, host.Identity.AgentId, Disk, Log<CoreStateWriter>());
+        Signals = new(Node, BootId.ClockName(host.Kernel, Node), Events);
+        var signalMemory = new SignalMemory(Signals, host.State.SignalsFile, Disk, host.Time);
+        signalMemory.Restore();
+        Board.Published += _ => signalMemory.Keep();
     }
 
     public DaemonParts Host { get; }
@@ -25,6 +30,9 @@ internal sealed class StatePart : IReportSource, IDisposable
     public string Node => Host.Identity.Node;
 
     public EventLog Events { get; }
+
+    /// <value>Takes the facts from which downtime is computed.</value>
+    public SignalLog Signals { get; }
 
     /// <value>The revision, the keys and the standby flag.</value>
     public AgentMemory Memory { get; }

@@ -5,6 +5,7 @@ using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -69,13 +70,12 @@ internal static class AvailabilityCommand
 
     private static string Length(Incident one)
     {
-        if (one.DowntimeMs is not { } ms)
+        if (ShownDowntime.Of(one) is not { } downtime)
             return "unknown";
-        return Wording.Downtime(Wording.Length(ms) + (one.EndedAt is null ? " so far" : ""), one.Measured, one.DowntimeBound);
+        return Wording.Downtime(downtime, Wording.Length(downtime.Ms) + (one.EndedAt is null ? " so far" : ""));
     }
 
-    private static string Shorter(ShorterDowntime part) =>
-        $" ({part.Subject}: {Wording.Downtime(Wording.Length(part.DowntimeMs), part.Measured, part.DowntimeBound)})";
+    private static string Shorter(ShorterDowntime part) => $" ({part.Subject}: {Wording.Downtime(ShownDowntime.Of(part))})";
 
     private static string Affected(List<string> names) =>
         string.Join(',', names.Take(MostNamed)) + (names.Count > MostNamed ? $",+{names.Count - MostNamed}" : "");

@@ -19,7 +19,7 @@ internal static class GetCommand
             session.Printer.Print(topology, () => YamlText.Lines(topology));
         }),
         Session.Run(new Command("ipvs", "List the real servers in each director's IPVS table."), IpvsAsync),
-        Session.Run(new Command("failovers", "List the last 20 failovers and moves, newest first."), async session =>
+        Session.Run(GetVerb.Failovers(), async session =>
         {
             var rows = (await session.Portal.GetAsync(await session.ClusterAsync() + "/status"))["failovers"]?.AsArray() ?? [];
             session.Printer.Print(rows, () => FailoverView.Lines(rows.Select(CliJson.Read<FailoverStory>)));

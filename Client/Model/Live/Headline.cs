@@ -42,9 +42,7 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
     {
         _ when Grade == "bad" && !NamesMove => "",
         { ClientGapMs: { } measured } => words.Say("Move_Gap", ("time", words.Downtime(measured))),
-        { DowntimeMs: { } most, DowntimeBound: DowntimeBounds.AtMost } => words.Say("Move_AtMost", ("time", words.Downtime(most))),
-        { DowntimeMs: { } least, DowntimeBound: DowntimeBounds.AtLeast } => words.Say("Move_AtLeast", ("time", words.Downtime(least))),
-        { DowntimeMs: { } estimated } => words.Say("Move_Estimate", ("time", words.Downtime(estimated))),
+        { DowntimeMs: not null } => words.Say("Move_Downtime", ("time", words.Downtime(Move))),
         _ => "",
     };
 

@@ -19,6 +19,8 @@ internal sealed record GetVerb(string Name, string Description, Listing Listing,
 
     public static Command Topology() => new("topology", "Print the topology, with secrets masked.");
 
+    public static Command Failovers() => new("failovers", "List the last 20 failovers and moves, newest first.");
+
     public static Command Readiness() => new("readiness", "Show which single failures the cluster would not survive.");
 
     public static Command Build(string description, Command[] lists)

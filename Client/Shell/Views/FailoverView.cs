@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Views;
@@ -8,12 +9,18 @@ internal static class FailoverView
 {
     public static IEnumerable<string> Lines(IEnumerable<FailoverStory> failovers) => Table.Of(
         ["STARTED", "GROUP", "FROM", "TO", "CAUSE", "DOWNTIME"],
-        failovers.Select(one => new[]
-        {
-            Wording.Time(one.StartedAt), one.Group, one.From, one.To, one.Cause,
-            !one.Finished ? "unfinished" : (one.DowntimeMs ?? one.ClientGapMs) is not { } ms ? null
-                : Wording.Downtime($"{Math.Round(ms):0} ms", one.ClientGapMs is not null, one.DowntimeBound),
-        }));
+        failovers.Select(one => new[] { Wording.Time(one.StartedAt), one.Group, one.From, one.To, one.Cause, Downtime(one) }));
+
+    /// <summary>Null: it is unknown. One figure keeps its milliseconds.</summary>
+    public static string? Downtime(FailoverStory move)
+    {
+        if (!move.Finished)
+            return "unfinished";
+        if (ShownDowntime.Of(move) is not { } downtime)
+            return null;
+        var isRange = downtime.Form is DowntimeForm.Range or DowntimeForm.Figure;
+        return isRange ? Wording.Downtime(downtime) : Wording.Downtime(downtime, FormattableString.Invariant($"{downtime.Ms} ms"));
+    }
 
     public static IEnumerable<string> Lines(FailoverReadiness readiness)
     {

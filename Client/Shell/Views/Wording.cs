@@ -53,12 +53,18 @@ internal static class Wording
         return Find(key)!.Replace("{n}", number, StringComparison.Ordinal);
     }
 
-    public static string Downtime(string time, bool isMeasured, string? bound) => bound switch
+    /// <param name="time">The figure, as it is to be written.</param>
+    public static string Downtime(ShownDowntime downtime, string time) => downtime.Form switch
     {
-        DowntimeBounds.AtMost => $"at most {time}",
-        DowntimeBounds.AtLeast => $"at least {time}",
-        _ => isMeasured ? $"{time}, measured" : $"{time}, estimated",
+        DowntimeForm.AtMost => $"at most {time}",
+        DowntimeForm.AtLeast => $"at least {time}",
+        DowntimeForm.Measured => $"{time}, measured",
+        DowntimeForm.Estimated => $"{time}, estimated",
+        DowntimeForm.Range => $"{downtime.LowEnd} to {time}",
+        _ => time,
     };
+
+    public static string Downtime(ShownDowntime downtime) => Downtime(downtime, Length(downtime.Ms));
 
     public static string Cause(OutageCause cause) =>
         cause.MoveCause is { } word ? $"{Find("Cause_" + word) ?? word}: {cause.Message}" : cause.Message;

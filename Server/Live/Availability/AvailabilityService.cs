@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
@@ -27,8 +28,10 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
         if (from > to)
             return KeptHistory.Backwards<ClusterAvailability>();
 
-        var (subjects, now) = (only.Count > 0 ? only : SubjectsOf(head.Topology), time.GetUtcNow());
-        var (range, down) = (KeptHistory.Between(from, to, now), Down(there, now));
+        var subjects = only.Count > 0 ? only : SubjectsOf(head.Topology);
+        var now = time.GetUtcNow();
+        var range = KeptHistory.Between(from, to, now);
+        var down = Down(there, now);
         var spans = await SpansAsync(there, subjects, range, cancellationToken);
 
         // The topology of a past time may have had others.
@@ -75,8 +78,8 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
     private async Task<ILookup<(SubjectKind Kind, string Name), AvailabilitySpan>> SpansAsync(
         LiveCluster cluster, IEnumerable<(SubjectKind Kind, string Name)> subjects, TimeRange range, CancellationToken cancellationToken)
     {
-        var stored = await store.ReadAsync(cluster.Head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], range, cancellationToken);
-        return EventGaps.WithNewest(stored, cluster, time.GetUtcNow()).ToLookup(span => span.KindAndName);
+        var stored = await store.ReadAsync(cluster.Head.Id, [.. subjects.Select(Subjects.Of)], range, cancellationToken);
+        return OutageSpans.WithNewest(stored, cluster, time.GetUtcNow()).ToLookup(span => span.KindAndName);
     }
 
     private static List<(SubjectKind Kind, string Name)> SubjectsOf(ClusterTopology topology) =>

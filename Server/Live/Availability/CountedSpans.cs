@@ -25,9 +25,9 @@ internal static class CountedSpans
     }
 
     private static bool IsCurrentOutage(AvailabilitySpan span, DateTimeOffset now) =>
-        span is { IsOpen: true, State: ServedState.NotServed } && now - span.To < 2 * AvailabilityMeter.SavedEvery;
+        span is { IsOpen: true, State: ServedState.NotServed } && now - span.To < 2 * WatchedTime.SavedEvery;
 
-    /// <summary>Where events time the same gap, the status adds only its cause.</summary>
+    /// <summary>Portals before 0.7.0 stored an outage twice. Where events timed the same gap, the status adds only its cause.</summary>
     private static AvailabilitySpan Sharpened(AvailabilitySpan seen, List<AvailabilitySpan> exact)
     {
         var (from, to) = (seen.From + Blur, seen.To - Blur);

@@ -47,7 +47,7 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
         LiveCluster cluster, string subject, TimeRange range, DateTimeOffset? at, CancellationToken cancellationToken)
     {
         var stored = await store.OutagesAsync(cluster.Head.Id, range, cancellationToken);
-        var spans = EventGaps.WithNewest(stored, cluster, time.GetUtcNow());
+        var spans = OutageSpans.WithNewest(stored, cluster, time.GetUtcNow());
         var until = at < range.To ? at.Value : range.To;
         var down = AvailabilityService.Down(cluster, time.GetUtcNow());
         return [.. spans.GroupBy(span => span.KindAndName)

@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 
 namespace ClusterPortal.Server.Live.Availability;
 
@@ -57,9 +58,11 @@ internal static class Incidents
     /// <summary>Its place in the list, for a cursor. Only a planned and an unplanned one can begin at the same time.</summary>
     public static long Place(Incident incident) => (Microseconds.Since1970(incident.StartedAt) * 2) + (incident.Planned ? 1 : 0);
 
-    /// <summary>A failover takes only what the status showed right beside it. A probe's other gaps are not its downtime.</summary>
+    /// <summary>A failover stands alone. One from before 0.7.0 takes what the status showed right beside it, but no probe's gap.</summary>
     private static bool Continues(SpanRun gap, List<SpanRun> earlier)
     {
+        if (gap.Spans.Exists(span => span.Range is not null) && (IsFailover(gap) || earlier.Exists(IsFailover)))
+            return false;
         if (earlier.Exists(IsFailover))
             return !IsFailover(gap) && !IsProbed(gap) && gap.From - earlier.Find(IsFailover).To <= CountedSpans.Blur;
         var pause = gap.From - earlier[^1].To;
@@ -70,7 +73,9 @@ internal static class Incidents
 
     private static bool IsFailover(SpanRun gap) => gap.Spans.Exists(EndsWithStart);
 
-    private static bool EndsWithStart(AvailabilitySpan span) => span.Cause!.Code is OutageCause.Failover or EventKind.NetworkPaused;
+    private static bool EndsWithStart(AvailabilitySpan span) => IsMove(span) || span.Cause!.Code == EventKind.NetworkPaused;
+
+    private static bool IsMove(AvailabilitySpan span) => span.FailoverId is not null || span.Cause!.Code == OutageCause.Failover;
 
     private static bool IsProbed(SpanRun gap) => gap.Spans.Exists(span => span.IsMeasured);
 
@@ -124,14 +129,18 @@ internal static class Incidents
         from name in part.Groups.Concat(part.Services)
         group part by (Name: name, IsGroup: part.Groups.Count > 0) into own
         let bound = own.Select(one => one.DowntimeBound).FirstOrDefault(word => word is not null)
-        select new ShorterDowntime(own.Key.Name, own.Sum(one => one.DowntimeMs ?? 0), own.All(one => one.Measured), bound);
+        select new ShorterDowntime(own.Key.Name, own.Sum(one => one.DowntimeMs ?? 0), own.All(one => one.Measured), bound)
+        {
+            DowntimeLowMs = own.All(one => one.DowntimeLowMs is not null) ? own.Sum(one => one.DowntimeLowMs) : null,
+        };
 
     /// <summary>Joined to a service's own gaps, the outage of its group would be listed twice. A pause of a moment ends nothing.</summary>
     private static bool Differs(SpanRun gap, List<SpanRun> earlier) => ProblemOf(gap) != ProblemOf(earlier[^1])
         && gap.From - (ProblemOf(earlier[^1]) is null ? earlier[0].From : earlier[^1].To) >= CountedSpans.Blur;
 
     /// <summary>Null: only a probe saw it.</summary>
-    private static string? ProblemOf(SpanRun gap) => gap.Spans.Where(span => !span.IsFromEvents).MaxBy(span => span.Length)?.Cause!.Code;
+    private static string? ProblemOf(SpanRun gap) =>
+        gap.Spans.Where(span => !span.IsFromEvents || span is { Range.IsMeasured: false }).MaxBy(span => span.Length)?.Cause!.Code;
 
     private static bool IsPlanned(SpanRun gap) => gap.To - gap.From <= LongestPlanned
         && gap.Spans.Exists(span =>
@@ -150,9 +159,9 @@ internal static class Incidents
 
         // The lost quorum that the status showed meanwhile was only a symptom.
         lead = spans.Find(span => span.Cause!.Code == EventKind.NetworkPaused && span.Length + CountedSpans.Blur >= lead.Length) ?? lead;
-        var move = spans.Where(span => span.Cause!.Code == OutageCause.Failover
+        var move = spans.Where(span => IsMove(span)
             && (span.Length * 2 >= lead.Length || (span.To - lead.To).Duration() <= CountedSpans.Blur)).MaxBy(span => span.Length);
-        return new(from, lead.Cause! with { MoveCause = move?.Cause!.MoveCause ?? lead.Cause.MoveCause })
+        var incident = new Incident(from, lead.Cause! with { MoveCause = move?.Cause!.MoveCause ?? lead.Cause.MoveCause })
         {
             EndedAt = to < now ? to : null,
             DowntimeMs = ms > 0 || measured.Count > 0 ? SpanRun.Ms(SpanRun.Of(counted), from, until) : null,
@@ -163,6 +172,21 @@ internal static class Incidents
             Groups = subject.Kind == SubjectKind.Group ? [subject.Name] : [],
             Services = subject.Kind == SubjectKind.Service ? [subject.Name] : [],
             FailoverId = move?.FailoverId,
+        };
+        return counted.TrueForAll(span => span.Range is not null) ? WithRange(incident, counted) : incident;
+    }
+
+    private static Incident WithRange(Incident incident, List<AvailabilitySpan> spans)
+    {
+        var ms = incident.DowntimeMs ?? 0;
+        var lowMs = Math.Max(0, ms - spans.Sum(span => span.UnknownMs ?? 0));
+        var range = new DowntimeRange(lowMs, spans.Exists(span => span.Range?.HighMs is null) ? null : ms);
+        return incident with
+        {
+            DowntimeMs = range.Ms,
+            DowntimeBound = range.Bound,
+            DowntimeLowMs = range.Ms is null ? null : range.LowMs,
+            DowntimeHighMs = range.HighMs,
         };
     }
 }

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live.Failovers;
@@ -9,8 +10,14 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
 {
     public bool IsFault => Downtime.IsFault(Story.Cause);
 
-    /// <value>The end of the gap that a probe measured; null: there is none.</value>
-    public ClusterEvent? GapEnded { get; init; }
+    /// <value>The fact that tells the same as the start; null: there is none.</value>
+    public Fact? Fact { get; init; }
+
+    /// <value>The former owner's word that it no longer serves; null: it gave none.</value>
+    public ClusterEvent? Stop { get; init; }
+
+    /// <value>The former owner's agent has started anew meanwhile, and not in place.</value>
+    public bool FollowsReboot { get; init; }
 
     /// <value>The condition that had failed on the former owner, if that is the cause.</value>
     public ClusterEvent? FailedCondition { get; init; }
@@ -25,7 +32,8 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
     public bool WasHeld { get; init; }
 
     /// <summary>Oldest first. Clones do not move, and are left out.</summary>
-    public static IEnumerable<Arrival> Of(IReadOnlyList<ClusterEvent> starts, IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
+    public static IEnumerable<Arrival> Of(
+        IReadOnlyList<ClusterEvent> starts, IReadOnlyList<ClusterEvent> events, ClusterTopology topology, MoveDowntimes downtimes)
     {
         ClusterEvent[] history = [.. events.UnionBy(starts, e => e.Id).OrderBy(e => e.Order).ThenBy(e => e.Id)];
         var (presence, found) = (new Presence(history, topology), new List<Arrival>());
@@ -34,22 +42,24 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
         {
             var scenes = Scene.Of(group, history, presence, topology)
                 .Where(scene => scene.Started is { } started && asked[group.Name].Contains(started.Id));
-            found.AddRange(scenes.Select((scene, turn) => Of(scene, scene.Started!, turn)));
+            found.AddRange(scenes.Select((scene, turn) => Of(scene, scene.Started!, turn, downtimes)));
         }
 
         return found.OrderBy(arrival => arrival.Started.Order);
     }
 
-    private static Arrival Of(Scene scene, ClusterEvent started, int turn)
+    private static Arrival Of(Scene scene, ClusterEvent started, int turn, MoveDowntimes downtimes)
     {
-        var story = FailoverStories.Tell(scene, scene.History[^1].Order);
+        var story = FailoverStories.Tell(scene, downtimes, scene.History[^1].Order);
         var pause = NetworkPause.Of(scene);
         return new(started, turn, story)
         {
             Pause = pause,
             WasOnlyPaused = scene.IsResumed && pause is not null,
             WasHeld = scene.Departure.IsHeld,
-            GapEnded = scene.GapEnded,
+            Fact = downtimes.ArrivalOf(scene),
+            Stop = scene.Departure.Stop,
+            FollowsReboot = scene.Departure is { Reboot: not null, Stop: null, Silence: null },
             FailedCondition = story.Cause != OrderCause.Condition ? null : scene.History.Take(scene.Move.Floor..scene.Move.Begin)
                 .LastOrDefault(e => e.Kind == EventKind.ConditionFailed && e.Node == story.From
                     && e.List("group").Contains(story.Group, StringComparer.Ordinal)),

@@ -3,14 +3,13 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live.Failovers;
 
-/// <summary>How a group left its owner: whether it did, and until when that owner could answer.</summary>
+/// <summary>How a group left its owner: whether it did, and by which events.</summary>
 internal sealed class Departure
 {
     private readonly string _group;
     private readonly string? _owner;
     private readonly long _keepalive;
     private readonly long _deadtime;
-    private readonly Reboots _reboots;
 
     /// <summary>What the owner's agent said before it crashed or its machine rebooted.</summary>
     private readonly List<ClusterEvent> _ownWords;
@@ -21,7 +20,6 @@ internal sealed class Departure
         _owner = move.From;
         _keepalive = topology.Timing.KeepaliveMs * 1_000L;
         _deadtime = topology.Timing.DeadtimeMs * 1_000L;
-        _reboots = reboots;
         Events = [.. history.Take(move.Floor..move.Begin)];
 
         // Half of a split pair may stop only while the other is starting.
@@ -86,41 +84,6 @@ internal sealed class Departure
     /// <value>The portal heard the owner while its peers did not, so clients could presumably reach it too.</value>
     private bool WasReachable { get; }
 
-    /// <value>An owner that wakes up may follow an order before it notices that its VIP filter has closed meanwhile.</value>
-    private bool HasStoppedAtWill => Stop is { Kind: not EventKind.LeaseLost } stop && stop.Said("reason") != "lease-lost"
-        && !_ownWords.Exists(e => e.Is(EventKind.GateClosed, "reason", "expired") && Math.Abs(e.Order - stop.Order) < _keepalive);
-
-    /// <summary>
-    /// The last moment at which the owner is known to have served, as <see cref="NodeEvent.Order"/>. Null if there is none: a resource
-    /// fails before its monitor notices, and a frozen owner finds its lease gone only when it wakes.
-    /// </summary>
-    public long? SurelyServedUntil()
-    {
-        if (HasFailed() && !WasUnplugged())
-            return null;
-        if (Silence is not null)
-            return Silence.AliveAt;
-        return HasStoppedAtWill ? Stop?.Order : null;
-    }
-
-    /// <summary>The owner vanished together with all that could have noticed, as in a power cut. That may have been hours ago.</summary>
-    public bool HasNoWitness()
-    {
-        if (Stop is not null || Silence is not null || Reboot is null)
-            return false;
-        var rebooted = Events.Where(_reboots.Includes).Select(e => e.Node).ToHashSet(StringComparer.Ordinal);
-        return Events.Where(e => e.Order >= Reboot.Order && e.Kind == EventKind.ViewAccepted).All(e => rebooted.Contains(e.Node));
-    }
-
-    /// <summary>Until when an owner that leaves in this way serves in most cases. It only chooses which bound is shown.</summary>
-    public long UsuallyServedUntil()
-    {
-        var hasVanished = !WasReachable && !HasStoppedAtWill;
-        if (Silence is not null && (hasVanished || WasUnplugged()))
-            return Silence.Since;
-        return (Stop ?? _ownWords[^1]).Order;
-    }
-
     /// <summary>An order that moves the group. A coordinator that cannot reach the owner only keeps its own partition stopped.</summary>
     public bool IsOrder(ClusterEvent e) => e.Is(EventKind.OrderGiven, "group", _group) && e.Said("reason") switch
     {
@@ -128,25 +91,6 @@ internal sealed class Departure
         "stop" => _owner is null || e.Node == _owner || Stop?.Order <= e.Order || e.List("from").Contains(_owner, StringComparer.Ordinal),
         _ => true,
     };
-
-    /// <summary>A resource that fails while it is being added to the running group had no clients.</summary>
-    private bool HasFailed() => Stop?.Kind == EventKind.GroupRestarting || Stop?.Said("reason") == "failed"
-        || _ownWords.TakeWhile(e => e.Id != Stop?.Id && !e.Is(EventKind.GroupStarting, "group", _group))
-            .Any(e => e.Is(EventKind.GroupFailed, "group", _group));
-
-    /// <summary>The owner's first failure is a lost carrier, right after its last heartbeat. That heartbeat dates the outage.</summary>
-    private bool WasUnplugged()
-    {
-        if (Silence is null || _ownWords.Find(e => e.Is(EventKind.GroupFailed, "group", _group)) is not { } failure)
-            return false;
-        var isCarrier = IsLostCarrier(failure.Said("reason") ?? "");
-        return isCarrier && failure.Order > Silence.Since && failure.Order < Silence.Since + (2 * _keepalive);
-    }
-
-    /// <summary>Agents of the first release send no keys, and their English cannot change any more.</summary>
-    private static bool IsLostCarrier(string reason) => KeyedText.Of(reason) is { } message
-        ? message.Key == "condition.no-carrier"
-        : reason.EndsWith(" has no carrier", StringComparison.Ordinal);
 
     private bool IsStop(ClusterEvent e) =>
         e.Kind is EventKind.GroupStopping or EventKind.GroupRestarting or EventKind.GroupInterrupted && e.Said("group") == _group;
@@ -176,8 +120,7 @@ internal sealed class Departure
     private List<ClusterEvent> AboutOwner(Move move, ClusterTopology topology)
     {
         // The members stop sending to a removed node before it learns of its removal, so it declares them dead.
-        var said = Events.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp or EventKind.HeartbeatMissed or EventKind.PathDown
-                or EventKind.HeartbeatLate)
+        var said = Events.Where(e => e.Kind is EventKind.NodeDead or EventKind.NodeUp or EventKind.HeartbeatMissed or EventKind.PathDown)
             .Where(e => _owner is not null && e.Said("peer") == _owner)
             .Where(e => e.Node == move.To || topology.Nodes.Any(node => node.Name == e.Node));
 

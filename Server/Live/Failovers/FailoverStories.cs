@@ -7,24 +7,26 @@ namespace ClusterPortal.Server.Live.Failovers;
 /// Tells each move of a group from the events of all nodes, which may have arrived in any order. Pure: the same events,
 /// topology and time give the same stories, also after a restart of the portal.
 /// </summary>
-public static class FailoverStories
+internal static class FailoverStories
 {
     /// <summary>Where no announcement or answer is heard of, a start is the end after this long.</summary>
     private const long PatienceMicroseconds = 10_000_000;
 
+    /// <summary>The facts of a move follow its events within this time.</summary>
+    private const long FactsMicroseconds = 3_000_000;
+
     /// <summary>Newest first.</summary>
     /// <param name="now">As <see cref="NodeEvent.Order"/>.</param>
-    public static IReadOnlyList<FailoverStory> Tell(IReadOnlyList<ClusterEvent> events, ClusterTopology topology, long now)
+    public static IEnumerable<FailoverStory> Tell(
+        IReadOnlyList<ClusterEvent> events, ClusterTopology topology, MoveDowntimes downtimes, long now)
     {
-        ArgumentNullException.ThrowIfNull(events);
-        ArgumentNullException.ThrowIfNull(topology);
         ClusterEvent[] history = [.. events.OrderBy(e => e.Order).ThenBy(e => e.Id)];
         var presence = new Presence(history, topology);
-        return [.. topology.Groups.Where(group => !group.OnEveryMember)
+        return topology.Groups.Where(group => !group.OnEveryMember)
             .SelectMany(group => Scene.Of(group, history, presence, topology))
             .Where(scene => !IsNoMove(scene.Group, scene.Move) && !WasOnlyPaused(scene))
             .OrderByDescending(scene => scene.First.Order)
-            .Select(scene => Tell(scene, now))];
+            .Select(scene => Tell(scene, downtimes, now));
     }
 
     /// <summary>Stopped because it was declared so: nothing is to come.</summary>
@@ -32,11 +34,17 @@ public static class FailoverStories
 
     private static bool WasOnlyPaused(Scene scene) => scene.IsResumed && NetworkPause.Of(scene) is not null;
 
-    internal static FailoverStory Tell(Scene scene, long now)
+    public static FailoverStory Tell(Scene scene, MoveDowntimes downtimes, long now)
+    {
+        var story = downtimes.AddTo(Tell(scene, now), scene);
+        var awaitsFacts = story.DowntimeMs is null && Math.Abs(now - (scene.Started?.Order ?? 0)) < FactsMicroseconds
+            && scene.End == scene.History.Count && downtimes.MayFollow(scene);
+        return awaitsFacts ? story with { Finished = false } : story;
+    }
+
+    private static FailoverStory Tell(Scene scene, long now)
     {
         var phases = Phases.Of(scene);
-        var measured = Downtime.Measured(scene);
-        var estimate = measured is null ? Downtime.Estimated(scene) : null;
         return new()
         {
             Id = scene.First.Id,
@@ -47,9 +55,7 @@ public static class FailoverStories
             Cause = scene.Trouble.Cause,
             StartedAt = scene.First.At - TimeSpan.FromMilliseconds(scene.SilentBeforeMs),
             Finished = IsFinished(scene, phases, now),
-            ClientGapMs = measured,
-            DowntimeMs = measured ?? estimate?.Ms,
-            DowntimeBound = estimate?.Bound,
+            ClientGapMs = Downtime.Measured(scene),
             Phases = phases,
             Lanes = Lanes.Of(scene),
         };

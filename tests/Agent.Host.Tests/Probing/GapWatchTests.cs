@@ -15,7 +15,7 @@ public sealed class GapWatchTests
         Assert.True(_watch.OnLost(At(40)));
         Assert.False(_watch.OnLost(At(60)));
 
-        Assert.Equal(new ClientGap(TimeSpan.FromMilliseconds(283), "b"), _watch.OnAnswered(At(300), At(303), "b"));
+        Assert.Equal(new ClientGap(TimeSpan.FromMilliseconds(283), "b", At(303)), _watch.OnAnswered(At(300), At(303), "b"));
         Assert.False(_watch.InGap);
     }
 
@@ -61,7 +61,7 @@ public sealed class GapWatchTests
         Assert.True(_watch.OnLost(At(2_000)));
 
         Assert.Null(_watch.OnAnswered(At(1_980), At(3_980), "a"));
-        Assert.Equal(new ClientGap(TimeSpan.FromMilliseconds(620), "b"), _watch.OnAnswered(At(2_500), At(4_500), "b"));
+        Assert.Equal(new ClientGap(TimeSpan.FromMilliseconds(620), "b", At(4_500)), _watch.OnAnswered(At(2_500), At(4_500), "b"));
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class GapWatchTests
         Assert.Null(_watch.OnAnswered(At(2_000), At(2_001), "b"));
 
         Assert.True(_watch.TryTakePastGap(At(20), out var gap));
-        Assert.Equal(new ClientGap(TimeSpan.FromMilliseconds(2_001), "b"), gap);
+        Assert.Equal((TimeSpan.FromMilliseconds(2_001), "b"), (gap.Length, gap.By));
         Assert.False(_watch.TryTakePastGap(At(40), out _));
     }
 

@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Tests.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -20,6 +21,7 @@ public sealed class FailoverNoticeTests
         if (remembered)
             Start(0, "lb1", OrderCause.FirstStart);
         Add(100_000, "lb2", EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Leave("lb1", 98_000, 100_300);
         Start(100_200, "lb2", OrderCause.NodeLost);
 
         var notice = Assert.Single(Notices());
@@ -35,10 +37,13 @@ public sealed class FailoverNoticeTests
         Start(0, "lb1", OrderCause.FirstStart);
         Add(100_000, "lb1", EventKind.StandbySet);
         Array.ForEach(_groups, group => Add(101_000, "lb1", EventKind.GroupStopping, ("group", group)));
+        Leave("lb1", 101_000, 101_010);
         Start(101_050, "lb2", OrderCause.Standby);
 
         var notice = Assert.Single(Notices());
         Assert.Equal(("info", "standby", 150L), (notice.Severity, notice.Cause, notice.DowntimeMs));
+        Assert.Equal((130, 150, DowntimeBounds.AtMost), (notice.DowntimeLowMs, notice.DowntimeHighMs, notice.DowntimeBound));
+        Assert.Contains("Downtime: 130 ms to 150 ms", new Alert("web", Pictures.Now, [""]) { Notices = [notice] }.Text());
         Assert.Empty(Notices(silenced: "lb2"));
     }
 
@@ -82,7 +87,14 @@ public sealed class FailoverNoticeTests
             Add(ms, node, EventKind.OrderGiven, ("group", group), ("target", node), ("reason", "start"), ("cause", cause));
             Add(ms + 1, node, EventKind.GroupStarting, ("group", group));
             Add(ms + 100, node, EventKind.GroupStarted, ("group", group));
+            Add(ms + 100, node, EventKind.SignalChanged, PlayedFacts.Holds(node, group, true, (ms + 90) * 1_000L, (ms + 100) * 1_000L));
         }
+    }
+
+    private void Leave(string node, int fromMs, int toMs)
+    {
+        foreach (var group in _groups)
+            Add(toMs, node, EventKind.SignalChanged, PlayedFacts.Holds(node, group, false, fromMs * 1_000L, toMs * 1_000L));
     }
 
     private void Add(int ms, string node, string kind, params (string, string)[] data) => _events.Add(
@@ -93,7 +105,8 @@ public sealed class FailoverNoticeTests
         var topology = Samples.Topology("web") with { Groups = [.. _groups.Select(name => new Shared.Topology.Group { Name = name })] };
         var alerts = ClusterAlerts.None with { Silences = [new(silenced, DateTimeOffset.MaxValue, "ada", "")] };
         var status = Pictures.Healthy(topology, "lb2") with { Alerts = alerts, Operations = _operations };
-        var arrivals = Arrival.Of(_events.FindAll(e => e.Kind == EventKind.GroupStarted), _events, topology);
+        var history = ClusterHistory.Empty(topology).With(_events, held: 1_000);
+        var arrivals = history.Arrivals(_events.Where(e => e.Kind == EventKind.GroupStarted));
         return new FailoverNotices(new PlainWording()).Of(arrivals, status, new Silencing(ClusterView.Of(status), Pictures.Now));
     }
 }

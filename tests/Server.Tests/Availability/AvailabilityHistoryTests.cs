@@ -20,7 +20,7 @@ public sealed class AvailabilityHistoryTests(PortalFixture portal)
     [Trait("Suite", "extended")]
     public async Task An_outage_that_two_portals_saw_counts_once_and_is_in_the_backup()
     {
-        var (served, began) = (AvailabilityMeterTests.Seen(Samples.Topology(_name), ObservationState.Answered), DateTimeOffset.UtcNow);
+        var (served, began) = (PlayedCluster.Seen(Samples.Topology(_name), ObservationState.Answered), DateTimeOffset.UtcNow);
         await portal.CreateAsync(served.Topology);
         var second = await PortalFixture.BesideAsync(portal);
         await using (PlayedStatus here = new(portal, served), there = new(second, served))
@@ -82,7 +82,7 @@ public sealed class AvailabilityHistoryTests(PortalFixture portal)
             Cause = new(OutageCause.Probe, "a\0b"),
         }).ToList();
         await store.SaveAsync([served, served with { Subject = "service:http" }, .. gaps], default);
-        await store.SaveAsync(gaps.Select(gap => gap with { From = gap.From.AddHours(1), To = gap.To.AddHours(1) }), default);
+        await store.CompleteAsync(gaps.Select(gap => gap with { From = gap.From.AddHours(1), To = gap.To.AddHours(1) }), default);
 
         await store.ForgetAsync(now.AddDays(-30), 100, 100, default);
         Assert.Equal(31, (await store.ReadAsync(served.ClusterId, [served.Subject], KeptHistory.All(now), default)).Count);

@@ -40,9 +40,9 @@ internal sealed class GroupClient
         var wasServed = IsServed;
         IsServed = Answers(_owner) || _cluster.Machines.Any(Answers);
         if (!wasServed)
-            Tenure.Gaps[^1] = Tenure.Gaps[^1] with { ToMs = nowMs };
+            Tenure.Gaps[^1] = Extended(Tenure.Gaps[^1], nowMs);
         else if (!IsServed)
-            Tenure.Gaps.Add(new(_answeredMs, nowMs, Lack()));
+            Tenure.Gaps.Add(new(_answeredMs, nowMs, Lack()) { FirstFailedMs = nowMs });
         if (IsServed)
             _answeredMs = nowMs;
     }
@@ -68,6 +68,9 @@ internal sealed class GroupClient
 
     private static bool Has(Machine machine, (string Identity, IpResource? Vip) need) =>
         need.Vip is { } vip ? machine.Serves(vip) : machine.Kernel.Services.Contains(need.Identity);
+
+    private ClientGap Extended(ClientGap gap, double nowMs) =>
+        gap with { ToMs = nowMs, FailedMs = IsServed ? gap.FailedMs : nowMs - gap.FirstFailedMs };
 
     /// <summary>A client does not miss what a revision takes out of a group that goes on.</summary>
     private void FollowRevision(double nowMs)

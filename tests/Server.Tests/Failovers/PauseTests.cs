@@ -91,12 +91,13 @@ public sealed class PauseTests
         var history = WatchedHistory.Of(Paused(fault, seconds));
         var (events, topology) = (history.Events, new SimulatedCluster(Trio).Topology);
         var status = Pictures.Healthy(topology, "host1") with { At = events[^1].At, Nodes = [] };
+        var held = history.AsHeld(topology);
 
-        var stories = FailoverStories.Tell(events, topology, events[^1].Order);
+        var stories = held.Failovers(most: 20, status.At);
         Assert.Equal(restarts, stories.Count(story => story.Cause != OrderCause.FirstStart));
-        Assert.All(ComparedMove.Of(history.Tenures, events), move => Assert.True(move.IsTrue, move.ToString()));
+        Assert.All(ComparedMove.Of(history), move => Assert.True(move.IsTrue, move.ToString()));
 
-        var spans = EventGaps.WithNewest([], events, status).GroupBy(span => span.KindAndName);
+        var spans = OutageSpans.WithNewest([], held, status).GroupBy(span => span.KindAndName);
         var incident = Assert.Single(Incidents.Shared(spans.SelectMany(own => Incidents.Of(own.Key, own, status.At))));
         Assert.Equal($"The network paused for {seconds} s. {result}.", incident.Cause.Message);
         Assert.False(IncidentService.MayFollowChange(incident.Cause));
@@ -105,7 +106,7 @@ public sealed class PauseTests
 
         var report = Assert.Single(events, e => e.Kind == EventKind.NetworkPaused);
         var returns = events.FindAll(e => e.Kind == EventKind.GroupStarted && new NetworkPause(report).Includes(e));
-        Assert.All(Arrival.Of(returns, events, topology), arrival => Assert.True(AlertingEvents.IsToldByPause(arrival, events)));
+        Assert.All(held.Arrivals(returns), arrival => Assert.True(AlertingEvents.IsToldByPause(arrival, events)));
         Assert.True(NetworkPause.MayBeReported(events.FindAll(e => e.Id < report.Id), report.Order));
         Assert.False(NetworkPause.MayBeReported(events, report.Order));
     }

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Failovers;
 
-/// <summary>The record of each failover, made from the events of simulated agents, against what a simulated client had.</summary>
+/// <summary>The record of each failover, made from the facts of simulated agents, against what a simulated client had.</summary>
 [Trait("Work", "simulation")]
 public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
 {
@@ -33,19 +33,20 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
     }
 
     [Theory]
-    [InlineData("power off host1", OrderCause.NodeLost, DowntimeBounds.AtMost)]
-    [InlineData("cut host1 from host3\nafter 30 s\npower off host1", OrderCause.NodeLost, DowntimeBounds.AtMost)]
-    [InlineData("cut host1 from host3\nafter 30 s\ncut host1 from host2", EventKind.QuorumLost, DowntimeBounds.AtLeast)]
-    [InlineData("192.168.2.254 fails on host1", OrderCause.ResourceFailed, DowntimeBounds.AtLeast)]
-    [InlineData("standby host1", OrderCause.Standby, null)]
-    [InlineData("restart vip", OperationKind.Restart, null)]
-    public void An_ordinary_move_has_a_downtime_within_one_keepalive(string fault, string cause, string? bound)
+    [InlineData("power off host1", OrderCause.NodeLost, 2_500)]
+    [InlineData("cut host1 from host3\nafter 30 s\npower off host1", OrderCause.NodeLost, 2_500)]
+    [InlineData("cut host1 from host3\nafter 30 s\ncut host1 from host2", EventKind.QuorumLost, 50)]
+    [InlineData("192.168.2.254 fails on host1", OrderCause.ResourceFailed, 150)]
+    [InlineData("standby host1", OrderCause.Standby, 50)]
+    [InlineData("restart vip", OperationKind.Restart, 50)]
+    public void An_ordinary_move_has_a_narrow_range_that_contains_the_clients_loss(string fault, string cause, int widestMs)
     {
         var history = WatchedHistory.Of(Trio + $"{fault}\nafter 10 s");
 
-        var move = Assert.Single(ComparedMove.Of(history.Tenures, history.Events));
-        Assert.True(move.IsClose, move.ToString());
-        Assert.Equal((cause, bound), (move.Record!.Cause, move.Record.DowntimeBound));
+        var move = Assert.Single(ComparedMove.Of(history));
+        Assert.True(move is { IsTrue: true, IsClose: true }, move.ToString());
+        Assert.Equal(cause, move.Record!.Cause);
+        Assert.InRange(move.HighMs - move.LowMs, 0, widestMs);
     }
 
     [Fact]
@@ -53,7 +54,7 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
     {
         var history = WatchedHistory.Of(Trio + "the cables of host1 are pulled\nafter 10 s");
 
-        var move = Assert.Single(ComparedMove.Of(history.Tenures, history.Events));
+        var move = Assert.Single(ComparedMove.Of(history));
         Assert.True(move is { IsClose: true, ClientMs: > 1_000 }, move.ToString());
     }
 
@@ -67,7 +68,7 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
         var history = WatchedHistory.Of($"A hold.\n3 nodes\n{proof}\ngroup web of {resources}\n"
             + "power on host1, host2, host3\nafter 10 s\ncut host1 from host2, host3\nafter 50 s");
 
-        var move = Assert.Single(ComparedMove.Of(history.Tenures, history.Events));
+        var move = Assert.Single(ComparedMove.Of(history));
         Assert.True(move.IsTrue, move.ToString());
         Assert.Equal(cause, move.Record!.Cause);
     }
@@ -96,7 +97,7 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
         var wrong = new List<string>();
         foreach (var (name, history) in histories)
         {
-            var moves = ComparedMove.Of(history.Tenures, history.Events).ToList();
+            var moves = ComparedMove.Of(history).ToList();
             all.AddRange(moves);
             wrong.AddRange(moves.Where(move => !move.IsTrue).Select(move => $"{name}: {move}"));
             wrong.AddRange(history.Tenures.SelectMany(tenure => FalseAlarms.Of(tenure, history.Events), (_, alarm) => $"{name}: {alarm}"));

@@ -2,7 +2,10 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Agent.Simulation.Histories;
 using ClusterPortal.Agent.Simulation.Scenarios;
+using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Failovers;
 
@@ -14,17 +17,24 @@ internal sealed class WatchedHistory
     private readonly Cluster _cluster;
     private readonly Dictionary<string, AgentProcess?> _agents = new(StringComparer.Ordinal);
     private readonly Dictionary<string, GroupClient> _clients = new(StringComparer.Ordinal);
+    private readonly FactClocks _clocks;
     private readonly List<Tenure> _ended = [];
     private readonly HashSet<(string Node, string Group)> _begun = [];
 
     private WatchedHistory(Cluster cluster)
     {
         _cluster = cluster;
+        _clocks = new(cluster);
         _cluster.Listener = Hear;
+        _cluster.TellsFacts = true;
         KeepAsking();
     }
 
     public List<ClusterEvent> Events { get; } = [];
+
+    public List<ClusterEvent> Facts { get; } = [];
+
+    public ClusterTopology Topology => _cluster.Topology;
 
     public IEnumerable<Tenure> Tenures => _ended.Concat(_clients.Values.Select(client => client.Tenure));
 
@@ -47,6 +57,10 @@ internal sealed class WatchedHistory
             throw new InvalidOperationException($"seed {seed}: {outcome.Failure}");
         return history!;
     }
+
+    /// <summary>As a portal holds it.</summary>
+    public ClusterHistory AsHeld(ClusterTopology topology) =>
+        ClusterHistory.Empty(topology).With([.. Events, .. Facts], held: int.MaxValue);
 
     private void KeepAsking()
     {
@@ -94,6 +108,13 @@ internal sealed class WatchedHistory
     private void Hear(string node, EmitEvent said)
     {
         NoteAgents();
+        if (FactEvent.IsFact(said.Kind))
+        {
+            AskClients();
+            Facts.Add(Event(1_000_000 + Facts.Count, node, said.Kind, _clocks.Translate(_cluster[node], said.Data)));
+            return;
+        }
+
         Store(node, said.Kind, said.Data);
         if (said.Kind is EventKind.GroupStarting or EventKind.GroupStarted)
             _begun.Add((node, said.Data["group"]));
@@ -109,7 +130,7 @@ internal sealed class WatchedHistory
                 client.Stopped(_cluster[node]);
         }
 
-        if (said.Kind is EventKind.GroupStarted or EventKind.GroupStopping or EventKind.GroupStopped)
+        if (said.Kind is EventKind.GroupStarted or EventKind.GroupStopping or EventKind.GroupStopped or EventKind.GateOpened)
             AskClients();
         if (said.Kind == EventKind.GroupStarted)
             Started(said.Data["group"], _cluster[node]);
@@ -120,10 +141,13 @@ internal sealed class WatchedHistory
         && failure.Data["group"] == said.Data["group"]
         && failure.Data["reason"] is "it died" or "its server does not answer";
 
-    private void Store(string node, string kind, IReadOnlyDictionary<string, string> data)
+    private void Store(string node, string kind, IReadOnlyDictionary<string, string> data) =>
+        Events.Add(Event(Events.Count + 1, node, kind, data));
+
+    private ClusterEvent Event(long id, string node, string kind, IReadOnlyDictionary<string, string> data)
     {
         var order = _cluster.Scheduler.Now / TimeSpan.TicksPerMicrosecond;
-        Events.Add(new(Events.Count + 1, "c", node, order, DateTimeOffset.UnixEpoch + _cluster.Elapsed, kind, default, data));
+        return new(id, "c", node, order, DateTimeOffset.UnixEpoch.AddTicks(_cluster.Scheduler.Now), kind, default, data);
     }
 
     private void Started(string name, Machine owner)

@@ -17,7 +17,8 @@ internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
     Replacement replacement, DraftChecker drafts, CoordinatedCopies copies, Func<IReadOnlyList<SupportFile>> supportFiles,
     Func<Redactor> secrets, AlertHook alerts,
-    UnservedGroups unserved, MemberCommands members, ConnectionLister connections, RolloutDriver rollouts) : ICommandExecutor
+    UnservedGroups unserved, MemberCommands members, ConnectionLister connections, RolloutDriver rollouts, PeerClocks clocks)
+    : ICommandExecutor
 {
     private readonly Row[] _rows =
     [
@@ -25,6 +26,8 @@ internal sealed class CommandTable(
         new(Members.ReportVerb, Socket: call => control.Report(call.Request.AskPeers), Member: _ => cluster.Report()),
         new(Members.EventsVerb, Member: _ => members.Events(100)),
         new(Members.HistoryVerb, Member: _ => members.Events(1_000)),
+        new(Members.FactsVerb, Member: _ => members.Facts()),
+        new(PeerClocks.Verb, Member: _ => clocks.Answer()),
         new("snapshot", Socket: call => cluster.Snapshot(skipped: call.Request.Peers)),
         new(UnservedGroups.Verb, Member: _ => unserved.Answer()),
         new(AlertHook.Verb, Member: _ => alerts.Answer()),

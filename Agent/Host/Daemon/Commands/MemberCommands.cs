@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 
 namespace ClusterPortal.Agent.Host.Daemon.Commands;
 
@@ -12,6 +13,9 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 internal sealed class MemberCommands(
     StateDirectory state, AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay)
 {
+    private const int MostFacts = 500;
+    private const int MostSearched = 5_000;
+
     private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(1);
 
     private readonly Lock _storing = new();
@@ -22,15 +26,11 @@ internal sealed class MemberCommands(
         ? new RelayAnswer(new(Ok: true)) { Revision = state.Standalone.Find(hash) }
         : new(new(Ok: true), status.Report()) { Revision = memory.Revision });
 
-    /// <summary>A disk that hangs or fails must not hold up the operator's command, so the answer may have no events.</summary>
-    public RelayAnswer Events(int count)
-    {
-        if (_reading is { IsCompleted: false })
-            return new(new(Ok: false));
-        var reading = _reading = Task.Run(() => EventSpool.Latest(state.EventsFolder).Take(count).Select(memory.Redactor.Clean).ToList());
-        Task.WaitAny([reading], LongestRead);
-        return new(new(reading.IsCompletedSuccessfully)) { Events = reading.IsCompletedSuccessfully ? reading.Result : null };
-    }
+    public RelayAnswer Events(int count) => Read(latest => latest.Where(e => !FactEvent.IsFact(e.Kind)).Take(count));
+
+    /// <summary>The latest facts, and the orders that name the causes of moves.</summary>
+    public RelayAnswer Facts() =>
+        Read(latest => latest.Take(MostSearched).Where(e => FactEvent.IsFact(e.Kind) || e.Kind == EventKind.OrderGiven).Take(MostFacts));
 
     public RelayAnswer Check(AgentCommand command, DraftChecker drafts, bool observing) =>
         Refusal() ?? new(memory.Redactor.Clean(drafts.CheckAsync(command.Draft, observing).GetAwaiter().GetResult()));
@@ -64,6 +64,16 @@ internal sealed class MemberCommands(
         if (own is not null)
             answers[self] = own.GetAwaiter().GetResult();
         return new ControlResponse(true, JsonSerializer.Serialize(answers, RelayJson.Default.DictionaryStringRelayAnswer));
+    }
+
+    /// <summary>A disk that hangs or fails must not hold up the operator's command, so the answer may have no events.</summary>
+    private RelayAnswer Read(Func<IEnumerable<NodeEvent>, IEnumerable<NodeEvent>> select)
+    {
+        if (_reading is { IsCompleted: false })
+            return new(new(Ok: false));
+        var reading = _reading = Task.Run(() => select(EventSpool.Latest(state.EventsFolder)).Select(memory.Redactor.Clean).ToList());
+        Task.WaitAny([reading], LongestRead);
+        return new(new(reading.IsCompletedSuccessfully)) { Events = reading.IsCompletedSuccessfully ? reading.Result : null };
     }
 
     private RelayAnswer? Refusal() => memory.IsStandalone ? null

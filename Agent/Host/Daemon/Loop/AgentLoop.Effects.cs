@@ -54,6 +54,8 @@ public sealed partial class AgentLoop : IEffectHandler
     // The next owner starts as soon as the stop is reported, and resets each connection that it does not know by then.
     private void Answer(NodeInput answer)
     {
+        if (answer is GroupFailure failure)
+            _holds.Failed(failure);
         if (answer is not GroupResult { State: GroupState.Stopped } stop
             || _parts.HandOverConnections?.Invoke(stop.Group, () => Post(answer)) != true)
             _inputs.Enqueue(answer);

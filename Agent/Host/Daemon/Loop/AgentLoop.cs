@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Revisions;
+using ClusterPortal.Agent.Core.Signals;
 using ClusterPortal.Agent.Host.Peers;
 using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Agent.Host.Peers.Relay;
@@ -38,6 +39,8 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     private readonly GroupRunner _groups;
     private readonly SocketResets _resets;
     private readonly PlannedStops _stops;
+    private readonly HoldWatch _holds;
+    private readonly LostHolders _lostHolders;
     private readonly AddressReports _addresses;
     private readonly GateWatch _gateWatch;
     private readonly Thread _thread;
@@ -59,7 +62,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     private Instant _farewellUntil;
     private bool _ending;
 
-    public AgentLoop(LoopParts parts, NodeStart start)
+    internal AgentLoop(LoopParts parts, NodeStart start)
     {
         ArgumentNullException.ThrowIfNull(parts);
         ArgumentNullException.ThrowIfNull(start);
@@ -89,6 +92,8 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
             });
         _resets = new SocketResets(parts.Kernel, _log) { IsEnabled = parts.ResetsClients };
         _stops = new PlannedStops(start.Name, _groups, _resets, parts.Gate, parts.Lease, _inbox.Post);
+        _holds = new HoldWatch(parts.Signals, _groups, _stops, parts.Lease);
+        _lostHolders = new LostHolders(parts.Signals);
         _addresses = new AddressReports(start.Name, parts);
         _gateWatch = new GateWatch(parts.Kernel.Gate, parts.Gate, parts.Loggers.CreateLogger<GateWatch>());
         _thread = new Thread(Run) { Name = "loop", IsBackground = true };
@@ -203,6 +208,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
         _node = new ClusterNode(_start, now);
         Follow();
         Step(Tick.Instance, now);
+        _holds.Look(now);
         _gateWatch.Start();
         _reportAt = LeaseClock.Now; // the time that the start took, with many VIPs a second, is no lateness of the loop
         while (!_ending)
@@ -232,7 +238,8 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     {
         var deadline = Instant.Min(Instant.Min(_node.NextDeadline, _stops.Deadline), Instant.Min(_traffic.NextDeadline, _reportAt));
         _waiter.Wait(deadline.Ticks);
-        var now = LeaseClock.Now;
+        var began = LeaseClock.Now;
+        var now = began;
         if (now > deadline)
             Lateness.Met(now - deadline, now, TimeSpan.FromMilliseconds(_topology.Timing.KeepaliveMs));
         Receive();
@@ -245,6 +252,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
             Step(Tick.Instance, now);
         if (now >= _traffic.NextDeadline)
             _traffic.Work(now);
+        _holds.Look(began);
         if (now >= _reportAt || !ReferenceEquals(_node.Yields, _parts.Board.Yields))
             Report(now);
         if (_nothingLeft && (!_paths.Owes || now >= _farewellUntil))
@@ -313,6 +321,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     {
         _parts.Gate.Install(_topology, _start.Name, _own?.Addresses);
         _pathMembers.Follow(_topology, LeaseClock.Now);
+        _holds.Follow(_topology);
     }
 
     private void FollowNewVips(NewVips vips)
@@ -338,6 +347,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
         _reportedAt = now;
         _reportAt = now + ReportInterval;
         var report = _node.Report(now);
+        _lostHolders.Follow(report, _topology, now);
         _parts.Board.Yields = _node.Yields;
         _parts.Board.Publish(report with { Addresses = _addresses.At(now, _topology) });
         _paths.Confirm(report.Peers);

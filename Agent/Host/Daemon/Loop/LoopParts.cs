@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Signals;
 using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
@@ -14,7 +15,7 @@ using Microsoft.Extensions.Logging;
 namespace ClusterPortal.Agent.Host.Daemon.Loop;
 
 /// <summary>What the loop is made of.</summary>
-public sealed record LoopParts
+internal sealed record LoopParts
 {
     public required IKernel Kernel { get; init; }
 
@@ -23,6 +24,8 @@ public sealed record LoopParts
     public required AgentCounters Counters { get; init; }
 
     public required EventLog Events { get; init; }
+
+    public required SignalLog Signals { get; init; }
 
     public required ReportBoard Board { get; init; }
 

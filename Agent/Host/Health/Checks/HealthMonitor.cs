@@ -98,6 +98,9 @@ public sealed class HealthMonitor : IAsyncDisposable
     /// <inheritdoc cref="ServerWatch.Answers"/>
     internal bool? Answers(VirtualService service, RealServer server) => Find(service, server)?.Answers;
 
+    /// <inheritdoc cref="ServerWatch.SincePassed"/>
+    internal TimeSpan? SincePassed(VirtualService service, RealServer server) => Find(service, server)?.SincePassed;
+
     /// <summary>The server has passed its last check, and gets clients.</summary>
     internal bool Works(VirtualService service, RealServer server) => Serves(service, server) == true && Answers(service, server) == true;
 

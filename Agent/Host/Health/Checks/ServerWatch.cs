@@ -24,6 +24,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     private DateTimeOffset? _at;
     private int _certificateDays = CertificateDays + 1;
     private long _newestBegan = long.MinValue;
+    private long? _passedAt;
     private bool _presumedDown;
     private int? _weight;
     private NodeLoss? _loss;
@@ -58,6 +59,16 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         {
             lock (_lock)
                 return _last.Ok ? _last.Took : null;
+        }
+    }
+
+    /// <value>The time since its last good attempt began; null: there was none.</value>
+    public TimeSpan? SincePassed
+    {
+        get
+        {
+            lock (_lock)
+                return _passedAt is { } ticks ? around.Time.GetElapsedTime(0) - TimeSpan.FromTicks(ticks) : null;
         }
     }
 
@@ -137,6 +148,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         {
             (_counter, _last, _since, _at, _weight) = (before._counter, before._last, before._since, before._at, before._weight);
             _failures = before._failures;
+            _passedAt = before._passedAt;
             _isGone = before._isGone;
             _withheld = before._withheld;
             _withheldSince = before._withheldSince;
@@ -225,6 +237,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
             if (!outcome.Ok && !outcome.Decisive && began < _newestBegan)
                 return;
             _newestBegan = Math.Max(_newestBegan, began);
+            _passedAt = outcome.Ok ? began : _passedAt;
             before = _counter;
             var (failures, successes) = (outcome.Decisive ? 1 : target.Check.FailureCount, _presumedDown ? 1 : target.Check.RecoveryCount);
             after = _counter = outcome.Counts ? before.Add(outcome.Ok, failures, successes) : before;

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
@@ -11,6 +12,9 @@ internal sealed class ConditionMonitor : IDisposable
     private readonly CancellationTokenSource _end = new();
     private volatile Reading? _verdict;
     private volatile bool _isInDoubt;
+    private volatile ResultChange? _decisive;
+    private ResultChange? _run;
+    private Instant? _lastBegan;
 
     /// <param name="changed">Called on the monitor's thread when <see cref="Verdict"/> or <see cref="IsInDoubt"/> is new.</param>
     public ConditionMonitor(NodeCondition condition, Reading? assumed, IKernel kernel, Action changed)
@@ -26,6 +30,9 @@ internal sealed class ConditionMonitor : IDisposable
     /// <value>The last result contradicts the verdict, but has not been repeated often enough to change it.</value>
     public bool IsInDoubt => _isInDoubt;
 
+    /// <value>Null: no check has confirmed or changed the verdict yet.</value>
+    public ResultChange? Decisive => _decisive;
+
     /// <summary>Ends a script that is running, and does not wait for it.</summary>
     public void Dispose() => _end.Cancel();
 
@@ -33,15 +40,26 @@ internal sealed class ConditionMonitor : IDisposable
     internal static CheckCounter Count(CheckCounter counter, NodeCondition condition, bool passes) =>
         counter.Add(passes, counter.IsUp is null ? 1 : condition.Fall, condition.Rise);
 
+    private void Date(Reading result, Instant began, bool isInDoubt)
+    {
+        if (_run?.Result.Passes != result.Passes)
+            _run = new(result, _lastBegan, LeaseClock.Now);
+        _lastBegan = began;
+        if (!isInDoubt && _decisive?.Result.Passes != result.Passes)
+            _decisive = _run;
+    }
+
     private void Run(ConditionProbe probe, NodeCondition condition, Action changed, CancellationToken end)
     {
         var (counter, interval) = (new CheckCounter(_verdict?.Passes), TimeSpan.FromMilliseconds(condition.IntervalMs));
         for (var wait = TimeSpan.Zero; !end.WaitHandle.WaitOne(wait);)
         {
-            var next = LeaseClock.Now + interval;
+            var began = LeaseClock.Now;
+            var next = began + interval;
             var result = probe.Read(end);
             counter = Count(counter, condition, result.Passes);
             var isInDoubt = counter.IsUp != result.Passes;
+            Date(result, began, isInDoubt);
             var verdict = isInDoubt ? _verdict : result;
             if (!end.IsCancellationRequested && (_verdict != verdict || _isInDoubt != isInDoubt))
             {

@@ -43,6 +43,9 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
     /// <value>More built-in conditions: the groups whose traffic this node cannot attract or forward.</value>
     internal Func<ClusterTopology, IReadOnlyList<Group>, IEnumerable<ConditionReport>> Delivery { get; init; } = (_, _) => [];
 
+    /// <value>Null: no facts are told.</value>
+    internal ConditionSignals? Signals { get; init; }
+
     /// <value>By the name of a promotable clone.</value>
     public Func<string, CopyRating> Rating { get; init; } = _ => new(Score: null, []);
 
@@ -70,6 +73,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
             _topology = topology;
             _groups = [.. topology.Groups.Where(group => !group.Disabled && Planner.IsCandidate(topology, group, node))];
             Track(running);
+            Signals?.Follow(topology, _tracked, LeaseClock.Now);
             LookAtHost();
             if (!first)
                 return;
@@ -190,6 +194,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
     {
         if (_end.IsCancellationRequested)
             return;
+        Signals?.Sample(LeaseClock.Now);
         var doubts = Doubts(); // before the verdicts, so that a condition that fails meanwhile is in one of them
         var declared = _tracked.Select(t => ConditionEffect.Of(t.Group, t.Condition, t.Monitor.Verdict));
         var reports = ConditionChanges.Follow(_reports, [.. declared, .. _host], time.GetUtcNow(), events);

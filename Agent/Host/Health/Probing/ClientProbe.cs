@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Signals;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State.Events;
@@ -54,6 +55,9 @@ public sealed class ClientProbe : IDisposable
     public Uri Target => _target;
 
     public GapWatch Watch { get; }
+
+    /// <value>Dates the gaps; null: the portal does that when they arrive.</value>
+    internal SignalLog? Signals { get; init; }
 
     /// <summary>Short, because a kernel accepts a connection at once, however slow its server is.</summary>
     private TimeSpan ConnectPatience => _interval * 3 > ShortestPatience ? _interval * 3 : ShortestPatience;
@@ -144,6 +148,11 @@ public sealed class ClientProbe : IDisposable
 
     private void TellStart() => _events.Emit(EventKind.ClientGapStarted, EventSeverity.Warning, ("target", _target.ToString()));
 
-    private void TellEnd(ClientGap gap) => _events.Emit(EventKind.ClientGapEnded, EventSeverity.Info, ("target", _target.ToString()),
-        ("gapMs", gap.Length.TotalMilliseconds.ToString("0.0", CultureInfo.InvariantCulture)), ("by", gap.By));
+    private void TellEnd(ClientGap gap)
+    {
+        var gapMs = gap.Length.TotalMilliseconds.ToString("0.0", CultureInfo.InvariantCulture);
+        var stamp = Signals?.Stamp(gap.EndedAt) ?? [];
+        _events.Emit(
+            EventKind.ClientGapEnded, EventSeverity.Info, [("target", _target.ToString()), ("gapMs", gapMs), ("by", gap.By), .. stamp]);
+    }
 }

@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Host.Health.Probing;
 /// <summary>A time in which the target answered nobody.</summary>
 /// <param name="Length">From the last request that was answered before, to the first answer after.</param>
 /// <param name="By">Who answered again.</param>
-public readonly record struct ClientGap(TimeSpan Length, string By);
+public readonly record struct ClientGap(TimeSpan Length, string By, Instant EndedAt);
 
 /// <summary>Turns answers and losses of a probe into gaps. Pure: the caller brings the moments.</summary>
 /// <param name="prompt">Within this time a request connects, and a page that is not slow answers.</param>
@@ -60,7 +60,7 @@ public sealed class GapWatch(TimeSpan prompt)
         Answered++;
         if (_overtaken.Includes(sentAt))
             _overtaken = Overtaken.None; // they were only slow
-        var ended = _lastAnswered == Instant.Past ? null : EndSilence(sentAt, new ClientGap(now - _servedUntil, by));
+        var ended = _lastAnswered == Instant.Past ? null : EndSilence(sentAt, new ClientGap(now - _servedUntil, by, now));
         _lastAnswered = Instant.Max(_lastAnswered, sentAt);
 
         // The time that a slow page takes is no part of the gap after it.

@@ -68,6 +68,15 @@ internal sealed class TestRecord(string key, ClientTest test)
     /// <value>When the last successful attempt began; null: it does not answer now.</value>
     public Instant? AnsweredAt => State == ObservationState.Answered ? _answeredAt : null;
 
+    /// <value>When the present run of answers or of misses began to differ: from the attempt before it to the end of its first.</value>
+    public (Instant? From, Instant To) Change { get; private set; }
+
+    /// <value>It has missed so often that this is no lost packet.</value>
+    public bool HasMissed => _misses >= LeastMisses || (IsMissing && test == ClientTest.Check);
+
+    /// <value>When the last attempt ended.</value>
+    public Instant EndedAt => _endedAt;
+
     /// <summary>A miss is confirmed when the grace ends. After that, the pauses grow with the length of the failure.</summary>
     /// <param name="retry">The longest pause while a miss is not confirmed.</param>
     public bool IsDue(Instant now, TimeSpan interval, TimeSpan retry, TimeSpan grace) => IsWoken || now + Rounding >= this switch
@@ -109,6 +118,8 @@ internal sealed class TestRecord(string key, ClientTest test)
         if (_path is null)
             return;
         _loss.Note(answered: result.Failure is null);
+        if (Last is null || WasAnswered != (result.Failure is null))
+            Change = (Last is null ? null : AskedAt, now);
         (Last, AskedAt, _endedAt) = (result, began, now);
         if (result.Failure is null)
         {
@@ -120,7 +131,8 @@ internal sealed class TestRecord(string key, ClientTest test)
         _missingSince ??= began;
 
         // TCP has repeated a check's packets already, and a check may not be repeated for seconds.
-        if (++_misses >= LeastMisses || test == ClientTest.Check)
+        _misses++;
+        if (HasMissed)
             Doubt(isConfirmed: _misses >= LeastMisses, now, grace);
     }
 

@@ -45,6 +45,9 @@ internal sealed partial class VipVerifier : IDisposable
     /// <value>Disposed with this. Null on a probe.</value>
     public TrafficWatch? Clients { get; init; }
 
+    /// <value>Null: no facts are told.</value>
+    public TestSignals? Signals { get; init; }
+
     /// <value>The heartbeat loop's latest report, which names each group's owner.</value>
     public Func<NodeReport?> Membership { get; init; } = () => null;
 
@@ -143,6 +146,7 @@ internal sealed partial class VipVerifier : IDisposable
         var now = LeaseClock.Now;
         _publishing = false;
         Volatile.Write(ref _publishedAt, now.Ticks);
+        Signals?.Sample(_tests.Vips, now);
         var hasChanged = _observations.Update(_tests.Vips, now);
         _reports = _observations.Entries;
         if (!hasChanged)

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Signals;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Peers.Portal;
@@ -14,6 +15,9 @@ public sealed record PortalDuties(IStatusSource Status, IRevisionReceiver Revisi
 
     /// <value>Only a probe is given targets.</value>
     public Action<ProbeTargets> SetTargets { get; init; } = static _ => { };
+
+    /// <value>Takes the readings of the portal's clock; null: they are not asked for.</value>
+    internal SignalLog? Signals { get; init; }
 }
 
 public interface IStatusSource

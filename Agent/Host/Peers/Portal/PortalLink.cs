@@ -120,8 +120,10 @@ public sealed partial class PortalLink(
         Connected = true;
         // A backlog of events is read from the disk. If that hangs, a lost connection must still be made again.
         var token = lost.Token;
+        var relating = duties.Signals is { } signals ? PortalClock.RelateAsync(connection, signals, time, token) : Task.CompletedTask;
         var first = await Task.WhenAny(ReportAsync(connection, pacer, token), Task.Run(() => SendEventsAsync(connection, token), token));
         await lost.CancelAsync();
+        await relating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // an older portal lacks that call
         await first;
     }
 

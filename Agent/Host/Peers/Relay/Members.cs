@@ -17,6 +17,9 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
     /// <summary>The few latest events, and as many as a user may ask for.</summary>
     public const string EventsVerb = "events", HistoryVerb = "event-history";
 
+    /// <summary>The events from which the failovers are told.</summary>
+    public const string FactsVerb = "facts";
+
     /// <summary>An agent that has only just started may miss the first question.</summary>
     public const int FirstTries = 3;
 
@@ -50,6 +53,11 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
                select new ClusterEvent(e.Order, status.Cluster.Name, answer.Key, e.Order, e.At, e.Kind, e.Severity, e.Data),
         ],
     };
+
+    /// <summary>By node. One that does not answer, or whose agent is older than 0.7.0, is missing.</summary>
+    public Dictionary<string, IReadOnlyList<NodeEvent>> Facts(IReadOnlyList<string> nodes) => ask(nodes, new(Guid.Empty, FactsVerb))
+        .Where(answer => answer.Value.Events is not null)
+        .ToDictionary(answer => answer.Key, answer => answer.Value.Events!, StringComparer.Ordinal);
 
     /// <summary>An earlier revision, by the start of its hash; null: none of them has it.</summary>
     public RevisionEnvelope? Revision(IEnumerable<string> nodes, string hash) =>

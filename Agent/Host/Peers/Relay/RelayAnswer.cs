@@ -16,7 +16,7 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
     /// <value>For the verb <c>held-revision</c>.</value>
     public RevisionEnvelope? Revision { get; init; }
 
-    /// <value>For the verbs <c>events</c> and <c>event-history</c>.</value>
+    /// <value>For the verbs <c>events</c>, <c>event-history</c> and <c>facts</c>.</value>
     public IReadOnlyList<NodeEvent>? Events { get; init; }
 
     /// <value>For the verb <c>observations</c>: the groups that this member has yielded so recently that no other may.</value>
@@ -27,6 +27,9 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
 
     /// <value>For the verb <c>alert-record</c>.</value>
     public AlertRecord? AlertRecord { get; init; }
+
+    /// <value>For the verb <c>clock</c>.</value>
+    public string? Clock { get; init; }
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -7,7 +7,11 @@ namespace ClusterPortal.Agent.Host.Peers.Relay;
 /// <summary>Sends an operator's command to other members over the heartbeat paths, and collects their answers.</summary>
 internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send, Func<Instant> clock) : IDisposable
 {
+    /// <summary>A clock's reading is only as exact as its round trip is short, so its answer is fetched without the usual pause.</summary>
+    private const int MostQuickRepeats = 4;
+
     private static readonly TimeSpan AgainAfter = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(1);
 
     /// <summary>An older agent never replies, nor does one that only a serial line leads to.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(2);
@@ -40,6 +44,7 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
             is not { Length: <= RelayMessage.LongestAnswer } content)
             return answers;
         var calls = nodes.Select(node => new Call(new RelayMessage(RelayMessage.Random(), 0, node), content, began)).ToList();
+        calls.ForEach(call => call.QuickRepeats = command.Verb == PeerClocks.Verb ? MostQuickRepeats : 0);
         var end = began + (command.Verb == OperationKind.RunCheck ? LongestCheck : Longest);
         _asking = true;
         for (var now = began; calls.Count > 0 && now < end; now = clock())
@@ -50,7 +55,7 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
                 send(due.Request);
             }
 
-            if (!_replies.TryTake(out var reply, AgainAfter))
+            if (!_replies.TryTake(out var reply, calls.Exists(c => c.SendAt <= now + Soon) ? Soon : AgainAfter))
             {
                 var silent = calls.FindAll(c => c.HeardAt + Patience(c) < now);
                 _silent.UnionWith(silent.Select(c => c.Request.Node));
@@ -85,6 +90,8 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
 
         public Instant HeardAt { get; private set; } = began;
 
+        public int QuickRepeats { get; set; }
+
         /// <summary>The whole answer, once this reply completes it.</summary>
         public byte[]? Take(RelayMessage reply, Instant now)
         {
@@ -101,9 +108,16 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
             else if (reply.Offset == _answer.Count && !reply.Content.IsEmpty)
                 _answer.AddRange(reply.Content.Span);
             else
-                return null; // not ready yet, or a copy from another path
+                return NotYet(now); // or a copy from another path
             (Request, SendAt) = (Request with { Ticket = reply.Ticket, Offset = _answer.Count }, now);
             return reply.Length > 0 && _answer.Count >= reply.Length ? [.. _answer] : null;
+        }
+
+        private byte[]? NotYet(Instant now)
+        {
+            if (QuickRepeats-- > 0)
+                SendAt = now + Soon;
+            return null;
         }
 
         /// <summary>After the last piece of a long command, an empty request runs it.</summary>

@@ -1,0 +1,86 @@
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Outages;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Signals;
+
+/// <summary>Turns one group's presence on this node into its signal <c>holds</c>, and its resources' failures into <c>works</c>.</summary>
+internal sealed class WatchedGroup(SignalLog log, string name)
+{
+    private const string Resources = "resources";
+
+    /// <summary>A monitor reports a failure only once. If the cluster leaves the group alone, only its tests can tell more.</summary>
+    private static readonly TimeSpan LongestReaction = TimeSpan.FromSeconds(5);
+
+    private readonly SignalKey _holds = new(Signal.Holds, log.Node, Subjects.Group(name));
+    private readonly SignalKey _works = new(Signal.Works, log.Node, Subjects.Group(name), Resources);
+
+    /// <summary>The last value that was certain, and until when; null before the first sample.</summary>
+    private (SignalValue Value, Instant Until)? _certain;
+
+    /// <summary>The last moment at which a failed resource was certainly still failed; null: none has failed.</summary>
+    private Instant? _failedUntil;
+
+    /// <value>Null: the topology no longer has it.</value>
+    public Group? Declared { get; set; }
+
+    public Presence Presence { get; private set; } = Presence.Partial;
+
+    public static bool Samples(SignalKey key) => key is { Signal: Signal.Holds } or { Signal: Signal.Works, Part: Resources };
+
+    public void Fail(SignalValue value, Instant wellAt, Instant now, string detail)
+    {
+        if (_certain?.Value != SignalValue.Good)
+            return;
+        log.Note(_works, value, wellAt, now, detail);
+        _failedUntil = now;
+    }
+
+    /// <summary>What the previous sample showed was still so when this turn began.</summary>
+    public void Confirm(Instant servedUntil, Instant began)
+    {
+        if (Presence != Presence.Partial && _certain is { Value: var value })
+            _certain = (value, value == SignalValue.Good ? servedUntil : began);
+    }
+
+    public void Sample(Presence presence, bool isStopping, Instant now)
+    {
+        var wasPartial = Presence == Presence.Partial;
+        Presence = presence;
+        FollowFailure(isStopping, now);
+        if (presence == Presence.Partial)
+            return;
+        var value = ValueOf(presence);
+        if (_certain is null)
+            log.Note(_works, SignalValue.Good, from: null, now);
+        if (wasPartial && value == SignalValue.Good && _certain is { Value: SignalValue.Good, Until: var restartedAt })
+            log.Note(_holds, SignalValue.Bad, restartedAt, restartedAt); // it has restarted behind its VIP
+        else if (value == _certain?.Value)
+            return;
+        log.Note(_holds, value, _certain?.Until, now);
+        _certain = (value, now);
+    }
+
+    private SignalValue ValueOf(Presence presence)
+    {
+        if (presence == Presence.Serving)
+            return SignalValue.Good;
+        return Declared is { Disabled: false } ? SignalValue.Bad : SignalValue.Off;
+    }
+
+    private void FollowFailure(bool isStopping, Instant now)
+    {
+        if (_failedUntil is not { } until)
+            return;
+        if (isStopping)
+        {
+            _failedUntil = now;
+        }
+        else if (Presence != Presence.Serving || now - until > LongestReaction)
+        {
+            log.Note(_works, SignalValue.Good, until, now);
+            _failedUntil = null;
+        }
+    }
+}

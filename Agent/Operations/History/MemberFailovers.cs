@@ -1,0 +1,71 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Operations.History;
+
+/// <summary>The failovers of a cluster without a portal, from its members' facts: with cause and downtime, but no timeline.</summary>
+internal static class MemberFailovers
+{
+    private const int Most = 20;
+
+    /// <summary>The coordinator's order and the end of the start that it asks for are at most this far apart.</summary>
+    private const long LongestStartUs = 600_000_000;
+
+    /// <summary>Newest first.</summary>
+    /// <param name="events">Facts, and the orders that name the causes.</param>
+    public static List<FailoverStory> Of(IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
+    {
+        var record = new OutageRecord(events, topology);
+        var orders = events.Where(e => e.Kind == EventKind.OrderGiven).OrderBy(e => e.Order).ToList();
+        var moves = topology.Groups.Where(group => !group.OnEveryMember)
+            .SelectMany(group => record.Of(group).Select(outage => Tell(group, outage, orders)));
+        return [.. moves.OfType<FailoverStory>().OrderByDescending(move => move.StartedAt).Take(Most)];
+    }
+
+    /// <summary>Null if the outage has ended without a start, as when a condition recovers.</summary>
+    private static FailoverStory? Tell(Group group, RecordedOutage outage, List<ClusterEvent> orders)
+    {
+        var arrival = outage.Facts.LastOrDefault(fact => fact.IsArrival);
+        if (arrival is null && !outage.Lasts)
+            return null;
+        var story = new FailoverStory
+        {
+            Id = outage.FirstOrder,
+            Group = group.Name,
+            Addresses = [.. group.Resources.OfType<IpResource>().Select(vip => vip.Address)],
+            From = outage.FormerHolder,
+            To = arrival?.Key.Node,
+            Cause = OrderedCause(group, outage, arrival, orders) ?? CauseByFacts(outage),
+            StartedAt = outage.From,
+            Finished = !outage.Lasts,
+        };
+        return outage.Lasts ? story : outage.Downtime.AddTo(story);
+    }
+
+    /// <summary>Null if no coordinator that answers has named one, or the owner has stopped the group by itself.</summary>
+    private static string? OrderedCause(Group group, RecordedOutage outage, Fact? arrival, List<ClusterEvent> orders)
+    {
+        if (arrival is null || arrival.Key.Node == outage.FormerHolder)
+            return null;
+        var start = orders.FindLast(e => e.Order <= arrival.Order && arrival.Order - e.Order < LongestStartUs
+            && Said(e, "group") == group.Name && Said(e, "target") == arrival.Key.Node);
+        var cause = start is null ? null : Said(start, "cause");
+        return cause is OrderCause.FirstStart or OrderCause.Stopped or OrderCause.Duplicate ? null : cause;
+    }
+
+    private static string CauseByFacts(RecordedOutage outage)
+    {
+        var first = outage.Facts[0];
+        if (outage.Facts.Any(fact => fact.Source?.Node != fact.Key.Node && fact.Value == SignalValue.Bad))
+            return OrderCause.NodeLost;
+        if (first.Key.Part.StartsWith(SignalKey.Condition, StringComparison.Ordinal))
+            return OrderCause.Condition;
+        if (first.Key.Signal == Signal.Works)
+            return OrderCause.ResourceFailed;
+        var isInPlace = outage.Facts.LastOrDefault(fact => fact.IsArrival)?.Key.Node == outage.FormerHolder;
+        return isInPlace ? OperationKind.Restart : OrderCause.Stopped;
+    }
+
+    private static string? Said(ClusterEvent e, string name) => e.Data.GetValueOrDefault(name);
+}

@@ -1,0 +1,38 @@
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Server.Live.Availability;
+
+/// <summary>What the portal that leads a cluster records of its status: the time that it has watched, and the facts that it adds.</summary>
+internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
+{
+    private readonly WatchedTime _watched = new(cluster, span => unsaved.Save([span]));
+    private ExpectedService _expected = new();
+    private StatusFacts _status = new();
+    private ReportedFacts _reported = new();
+    private DateTimeOffset? _lookedAt;
+
+    /// <summary>Call it once a second, and store the facts before the next call.</summary>
+    /// <param name="reportedAt">The newest report or confirmation of any node or probe.</param>
+    public List<PortalFact> Look(
+        ClusterView view, ClusterHistory history, FirstStarts starts, DateTimeOffset reportedAt, DateTimeOffset now)
+    {
+        if (now < _lookedAt || now - _lookedAt > Freshness.ReportBound)
+            Pause();
+        _lookedAt = now;
+        var counted = _expected.In(view, starts, now);
+        _watched.Look(counted, reportedAt, now);
+        return [.. _reported.Look(view, history.Record, now), .. _status.Look(view, counted, history.Record, now)];
+    }
+
+    /// <summary>This portal stops watching, so what it has seen says nothing about the time until its next look.</summary>
+    public void Pause()
+    {
+        if (_lookedAt is null)
+            return;
+        _lookedAt = null;
+        _watched.Pause();
+        _expected = new();
+        _status = new();
+        _reported = new();
+    }
+}

@@ -1,0 +1,75 @@
+using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Server.Live.Availability;
+
+/// <summary>Words the cause of an outage, from its facts and from the move that belongs to it.</summary>
+internal static class OutageCauses
+{
+    /// <summary>In an outage that certainly lasts this long, the status has found out more than the move that ends it can say.</summary>
+    private const long LongMs = 3_000;
+
+    /// <summary>A real server's check fails within this time of a probe's gap that it has caused.</summary>
+    private const long CheckMicroseconds = 3_000_000;
+
+    /// <param name="move">Null: no group has moved or restarted.</param>
+    public static OutageCause Of(RecordedOutage outage, Arrival? move, string group, IReadOnlyList<ClusterEvent> history)
+    {
+        var shown = outage.Facts.Select(PortalFact.CauseOf).LastOrDefault(cause => cause is not null);
+        var fault = outage.Facts.FirstOrDefault(fact => fact.Key.Signal == Signal.Works && fact.Said(FactEvent.Detail) is not null);
+        if (move is null)
+            return shown ?? OfFault(fault) ?? OfProbe(outage, history) ?? Unexplained(group);
+        if (move.Pause is { } pause)
+            return OfPause(move, Sentence.Text(pause.Describe()));
+        if (shown is not null && (outage.Lasts || outage.Downtime.LowMs >= LongMs))
+            return shown with { MoveCause = move.Story.Cause };
+        var moved = Of(move.Story);
+        var words = fault?.Said(FactEvent.Detail) ?? WordsOf(move.FailedCondition, group);
+        return words is null ? moved : moved with { Message = Sentence.Text(Paragraph.Of([words, moved.Message])) };
+    }
+
+    public static OutageCause Of(FailoverStory story)
+    {
+        var said = story.From is null || story.From == story.To || story.Cause == Trouble.Shutdown
+            ? (Sentence)$"Group {story.Group} started again on {story.To}."
+            : $"Group {story.Group} moved from {story.From} to {story.To}.";
+        return new(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
+    }
+
+    private static OutageCause Unexplained(string group) => new(ProblemCode.GroupDown, Sentence.Text($"Group {group} is down."));
+
+    private static OutageCause OfPause(Arrival move, string message) =>
+        move.WasOnlyPaused ? new(EventKind.NetworkPaused, message) : Of(move.Story) with { Message = message };
+
+    private static string? WordsOf(ClusterEvent? failed, string group)
+    {
+        if (failed is null)
+            return null;
+        var detail = Sentence.Reported(failed.Said("detail"));
+        return Sentence.Text($"Condition {failed.Said("condition")} of {group} fails on {failed.Node}: {detail}");
+    }
+
+    private static OutageCause? OfFault(Fact? fault)
+    {
+        if (fault is null)
+            return null;
+        var isService = Subjects.Parse(fault.Key.Subject).Kind == SubjectKind.Service;
+        return new(isService ? ProblemCode.ServiceDead : ProblemCode.GroupDown, fault.Said(FactEvent.Detail)!);
+    }
+
+    /// <summary>A dead real server gets its share of the requests until its check fails.</summary>
+    private static OutageCause? OfProbe(RecordedOutage outage, IReadOnlyList<ClusterEvent> history)
+    {
+        if (outage.Probed is not [var (subject, gap, _), ..])
+            return null;
+        var (kind, name) = Subjects.Parse(subject);
+        var near = history.Where(e => kind == SubjectKind.Service && Math.Abs((double)e.Order - gap.Order) < CheckMicroseconds);
+        var target = new Uri(gap.Said("target")!);
+        if (near.LastOrDefault(e => e.Is(EventKind.CheckFailed, "service", name)) is not { } failed)
+            return new(OutageCause.Probe, Sentence.Text($"{target.Authority} did not answer, as seen by {gap.Node}."));
+        var detail = KeyedText.OrLegacy(failed.Said("detail") ?? "");
+        return new(ProblemCode.ServerDown, Sentence.Text($"Real server {failed.Said("server")} of {name} is down: {detail}"));
+    }
+}

@@ -1,0 +1,21 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Outages;
+
+/// <summary>A signal has changed between two moments: the last sample of its former value, and the first of the new one.</summary>
+/// <param name="From">Null: nobody knows until when it had the former value.</param>
+internal sealed record Fact(SignalKey Key, SignalValue Former, SignalValue Value, ClockReading? From, ClockReading To)
+{
+    /// <value>The event that carried it, with the words for its cause.</value>
+    public ClusterEvent? Source { get; init; }
+
+    public long Order => Source?.Order ?? 0;
+
+    /// <value>A node has begun to run the group.</value>
+    public bool IsArrival => Key.Signal == Signal.Holds && Value == SignalValue.Good && Former != SignalValue.Good;
+
+    /// <summary>The signal still had this value at that moment.</summary>
+    public static Fact Confirmation(SignalKey key, SignalValue value, ClockReading at) => new(key, value, value, at, at);
+
+    public string? Said(string name) => Source?.Data.GetValueOrDefault(name);
+}
