@@ -132,6 +132,37 @@ public sealed class HealthMonitorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_revision_that_arrives_while_the_last_server_fails_starts_the_fallback_once()
+    {
+        await using var server = new HostileServer(Behaviour.Silent, "");
+        var clock = new InterruptedClock();
+        using var events = new EventLog(() => EventSpool.Open(Path.Combine(_folder, "own")), _events.Clock, clock, NullLogger.Instance);
+        events.Open();
+        await using var monitor = new HealthMonitor(events, _ => { }, TimeProvider.System);
+        var marker = Path.Combine(_folder, server.EndPoint.ToString());
+        var check = Connect with { IntervalMs = 100, MaintenanceFolder = _folder };
+        var service = Service(server, check) with { FallbackCommand = ["/bin/true"] };
+        monitor.Follow([service]);
+        await Wait.UntilAsync(() => monitor.Reports()[0].State == CheckState.Up);
+
+        // The second event is pool-low, so the revision arrives in the middle of the count.
+        var revision = new Thread(() => monitor.Follow([service]));
+        clock.Interrupt(reading: 2, () =>
+        {
+            revision.Start();
+            Wait.Until(() => !revision.IsAlive || revision.ThreadState.HasFlag(ThreadState.WaitSleepJoin), () => "the revision still runs");
+        });
+        await File.WriteAllTextAsync(marker, "");
+        await Wait.UntilAsync(() => Verbs().Contains("start") && !revision.IsAlive);
+        File.Delete(marker);
+        await Wait.UntilAsync(() => Verbs().Contains("stop"));
+
+        Assert.Equal(["start", "stop"], Verbs());
+
+        List<string> Verbs() => [.. events.Spooled().Where(e => e.Kind == EventKind.FallbackCommand).Select(e => e.Data["verb"])];
+    }
+
+    [Fact]
     public async Task A_file_named_like_the_server_takes_it_out()
     {
         await using var server = new HostileServer(Behaviour.Silent, "");
@@ -218,5 +249,25 @@ public sealed class HealthMonitorTests : IAsyncLifetime
     {
         await Wait.UntilAsync(() => _events.Pending >= count);
         return _events.Spooled().Select(e => e.Kind);
+    }
+
+    /// <summary>An event log reads its clock once for each event, on the thread that emits it.</summary>
+    private sealed class InterruptedClock : TimeProvider
+    {
+        private Action? _interruption;
+        private int _readingsLeft;
+
+        public void Interrupt(int reading, Action interruption)
+        {
+            _interruption = interruption;
+            Volatile.Write(ref _readingsLeft, reading);
+        }
+
+        public override DateTimeOffset GetUtcNow()
+        {
+            if (Interlocked.Decrement(ref _readingsLeft) == 0)
+                _interruption!();
+            return base.GetUtcNow();
+        }
     }
 }

@@ -40,6 +40,9 @@ public sealed class HealthMonitor : IAsyncDisposable
     public void Follow(IReadOnlyList<VirtualService> services)
     {
         ArgumentNullException.ThrowIfNull(services);
+
+        // The pools come first. One that still listed a removed server would find no watch of it, and count it as up.
+        FollowPools(services);
         var before = _watches;
         var now = new OrderedDictionary<(string Service, string Server), ServerWatch>();
         foreach (var target in services.SelectMany(s => s.RealServers.Select(r => new CheckTarget(s, r))))
@@ -48,7 +51,6 @@ public sealed class HealthMonitor : IAsyncDisposable
             now[(target.Service, target.Name)] = known?.Target.Asks(target) == true ? known : Watch(target, known);
         }
         Volatile.Write(ref _watches, now);
-        Volatile.Write(ref _pools, services.ToDictionary(s => s.Name, s => new ServicePool(s, _pools.GetValueOrDefault(s.Name)), StringComparer.Ordinal));
         foreach (var pool in _pools.Values)
             pool.Count(_around.Events, Serves);
         foreach (var (key, watch) in before)
@@ -140,6 +142,21 @@ public sealed class HealthMonitor : IAsyncDisposable
     {
         await Task.WhenAll(_watches.Values.Select(w => w.DisposeAsync().AsTask()));
         _rounds.Dispose();
+    }
+
+    private void FollowPools(IReadOnlyList<VirtualService> services)
+    {
+        var pools = new Dictionary<string, ServicePool>(StringComparer.Ordinal);
+        foreach (var service in services)
+        {
+            var pool = _pools.GetValueOrDefault(service.Name) ?? new ServicePool(service);
+            pool.Follow(service);
+            pools.Add(service.Name, pool);
+        }
+
+        foreach (var removed in _pools.Values.Except(pools.Values))
+            removed.Close();
+        Volatile.Write(ref _pools, pools);
     }
 
     private ServerWatch? Find(VirtualService service, RealServer server)

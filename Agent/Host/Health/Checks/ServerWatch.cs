@@ -25,6 +25,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     private int _certificateDays = CertificateDays + 1;
     private long _newestBegan = long.MinValue;
     private bool _presumedDown;
+    private bool _hasHeir;
     private int? _weight;
     private NodeLoss? _loss;
     private volatile Withholding? _withheld;
@@ -140,6 +141,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
             _isGone = before._isGone;
             _withheld = before._withheld;
             _withheldSince = before._withheldSince;
+            before._hasHeir = true;
         }
     }
 
@@ -221,6 +223,10 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         bool reweighted, wasGone;
         lock (_lock)
         {
+            // The heir knows nothing of a late answer, and would announce the same change again.
+            if (_hasHeir)
+                return;
+
             // Attempts overlap around the loss of a node. One that began while it was off must not time out after it has returned.
             if (!outcome.Ok && !outcome.Decisive && began < _newestBegan)
                 return;

@@ -8,22 +8,41 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Health.Checks;
 
 /// <summary>Tells when fewer real servers of a service answer than it should have, and runs its fallback command when none does.</summary>
-internal sealed class ServicePool(VirtualService service, ServicePool? before)
+/// <remarks>A service keeps its pool through all revisions, because a check's thread may be counting when one arrives.</remarks>
+internal sealed class ServicePool(VirtualService first)
 {
     private static readonly TimeSpan LongestCommand = TimeSpan.FromSeconds(60);
 
     private readonly Lock _lock = new();
-    private bool _low = before?._low ?? false;
-    private bool _empty = before?._empty ?? false;
-    private Task _commands = before?._commands ?? Task.CompletedTask;
+    private volatile VirtualService _service = first;
+    private bool _low;
+    private bool _empty;
+    private bool _isClosed;
+    private Task _commands = Task.CompletedTask;
 
-    public VirtualService Service => service;
+    public VirtualService Service => _service;
+
+    public void Follow(VirtualService service)
+    {
+        lock (_lock)
+            _service = service;
+    }
+
+    /// <summary>The service is removed. A late count would take its servers, which are unknown now, for recovered.</summary>
+    public void Close()
+    {
+        lock (_lock)
+            _isClosed = true;
+    }
 
     /// <summary>Counts again. A server that is not known yet is no reason for an alarm.</summary>
     public void Count(EventLog events, Func<VirtualService, RealServer, bool?> isUp)
     {
         lock (_lock)
         {
+            if (_isClosed)
+                return;
+            var service = _service;
             var minimum = service.MinimumServers ?? 1;
             var up = service.RealServers.Count(r => r is { Weight: > 0, Drain: false } && isUp(service, r) != false);
             if (up < minimum != _low)
@@ -36,20 +55,23 @@ internal sealed class ServicePool(VirtualService service, ServicePool? before)
                 return;
             _empty = !_empty;
             if (service.FallbackCommand is { Count: > 0 } command)
-                Run(command, _empty ? "start" : "stop", events);
+                Run(command, _empty ? "start" : "stop", service, events);
         }
     }
 
     // One after the other, on threads that may wait.
-    private void Run(IReadOnlyList<string> command, string verb, EventLog events) => _commands = _commands.ContinueWith(
-        _ =>
-        {
-            var end = ProgramRun.Run(new ProgramCall([.. command, verb, IpvsadmText.Local(IpvsCompiler.Key(service)), service.Fwmark is null ? service.Protocol.ToString().ToLowerInvariant() : "fwm"]), LongestCommand);
-            events.Emit(EventKind.FallbackCommand, end.Ok ? EventSeverity.Info : EventSeverity.Error,
-                ("service", service.Name), ("verb", verb),
-                ("result", Sentence.TextOrNull(end.Trouble) ?? $"{end.ExitCode} {end.Said}".Trim()));
-        },
-        CancellationToken.None,
-        TaskContinuationOptions.LongRunning,
-        TaskScheduler.Default);
+    private void Run(IReadOnlyList<string> command, string verb, VirtualService service, EventLog events) =>
+        _commands = _commands.ContinueWith(
+            _ => RunNow(command, verb, service, events),
+            CancellationToken.None, TaskContinuationOptions.LongRunning, TaskScheduler.Default);
+
+    private static void RunNow(IReadOnlyList<string> command, string verb, VirtualService service, EventLog events)
+    {
+        var protocol = service.Fwmark is null ? service.Protocol.ToString().ToLowerInvariant() : "fwm";
+        var call = new ProgramCall([.. command, verb, IpvsadmText.Local(IpvsCompiler.Key(service)), protocol]);
+        var end = ProgramRun.Run(call, LongestCommand);
+        events.Emit(EventKind.FallbackCommand, end.Ok ? EventSeverity.Info : EventSeverity.Error,
+            ("service", service.Name), ("verb", verb),
+            ("result", Sentence.TextOrNull(end.Trouble) ?? $"{end.ExitCode} {end.Said}".Trim()));
+    }
 }
