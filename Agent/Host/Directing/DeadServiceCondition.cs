@@ -37,10 +37,11 @@ internal static class DeadServiceCondition
         var servers = services.SelectMany(ServerHealth.Candidates, (service, server) => (Service: service, Server: server));
         if (servers.Any(one => health.Works(one.Service, one.Server)))
             return ServerReach.Some;
-        return servers.Any() && servers.All(one => StillFails(one.Service, one.Server)) ? ServerReach.None : ServerReach.Undecided;
-
-        bool StillFails(VirtualService service, RealServer server) =>
-            health.IsUp(service, server) == false && health.Answers(service, server) == false;
+        var allFail = servers.Any() && servers.All(one => health.Answers(one.Service, one.Server) == false);
+        if (!allFail)
+            return ServerReach.Undecided;
+        var allAreDown = servers.All(one => health.IsUp(one.Service, one.Server) == false);
+        return allAreDown ? ServerReach.None : ServerReach.Fading;
     }
 
     private static bool IsDead(VirtualService service, HealthMonitor health) =>

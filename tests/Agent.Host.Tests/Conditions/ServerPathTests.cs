@@ -37,6 +37,24 @@ public sealed class ServerPathTests
         Assert.False(eligibility.RulesOut);
     }
 
+    [Theory]
+    [InlineData(3, 5)]
+    [InlineData(30, 0)]
+    public void The_hold_down_runs_while_the_failures_are_counted(int fadingSeconds, int secondsLeft)
+    {
+        Assert.All(Pass(fadingSeconds, ServerReach.Fading, Reaching), Assert.Null);
+        Assert.All(Pass(secondsLeft, ServerReach.None, Reaching), AssertOnlyHoldsFailback);
+        Assert.True(Pass(1, ServerReach.None, Reaching)[0]!.RulesOut);
+    }
+
+    [Fact]
+    public void The_slow_check_of_a_drained_server_does_not_lengthen_the_hold_down()
+    {
+        var drained = new RealServer { Address = "192.0.2.22", Drain = true, Check = new HealthCheck { IntervalMs = 60_000 } };
+
+        Assert.Equal(ServerPath.HoldDown([Http]), ServerPath.HoldDown([Http with { RealServers = [.. Http.RealServers, drained] }]));
+    }
+
     [Fact]
     public void Servers_that_fail_and_recover_together_move_nothing_although_the_directors_notice_it_apart()
     {

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Conditions;
@@ -7,8 +8,11 @@ namespace ClusterPortal.Agent.Host.Health.Conditions;
 /// <summary>What a director's checks say about all the real servers of one group.</summary>
 internal enum ServerReach
 {
-    /// <summary>A check has no result yet, a server has just begun to fail or to recover, or none may get clients.</summary>
+    /// <summary>A check has no result yet, a server has just begun to recover, or none may get clients.</summary>
     Undecided,
+
+    /// <summary>Each server has failed its last check, but some not often enough to be down.</summary>
+    Fading,
 
     /// <summary>Each server is down, and has failed its last check.</summary>
     None,
@@ -44,9 +48,12 @@ internal sealed class ServerPath(string group)
     /// <summary>Directors notice the failure or return of a server up to one check apart.</summary>
     public static TimeSpan HoldDown(IEnumerable<VirtualService> services)
     {
-        var checks = services.SelectMany(service => service.RealServers, (service, server) => server.Check ?? service.Check);
+        var checks = services.SelectMany(ServerHealth.Candidates, (service, server) => server.Check ?? service.Check);
         return Margin + TimeSpan.FromMilliseconds(checks.Select(check => (long)check.IntervalMs + check.TimeoutMs).DefaultIfEmpty().Max());
     }
+
+    /// <summary>The hold-down runs from then on, beside the failures that <c>failureCount</c> asks for, and not after them.</summary>
+    public static bool FailsEveryCheck(ServerReach reach) => reach is ServerReach.Fading or ServerReach.None;
 
     public void Hear(OtherDirectors others, Instant now)
     {
@@ -59,11 +66,10 @@ internal sealed class ServerPath(string group)
     /// <summary>A failing condition makes this node the last resort, and a settling one holds a failback back. Null: neither.</summary>
     public ConditionReport? Judge(ServerReach reach, TimeSpan holdDown, Instant now)
     {
-        if (reach != ServerReach.None)
-        {
+        if (!FailsEveryCheck(reach))
             Hear(OtherDirectors.Unknown, now);
+        if (reach != ServerReach.None)
             return Recovery(reach, holdDown, now);
-        }
 
         if (_others.Reaching.Count > 0 && _heardAt - _othersReachSince >= holdDown)
         {
@@ -79,7 +85,7 @@ internal sealed class ServerPath(string group)
     /// <summary>A failback waits until the checks of the other servers have had their turn too.</summary>
     private ConditionReport? Recovery(ServerReach reach, TimeSpan holdDown, Instant now)
     {
-        if (_wasCutOff && reach == ServerReach.Undecided)
+        if (_wasCutOff && reach != ServerReach.Some)
             return Report(ConditionState.Settling, $"it reaches no real server");
         if (_wasCutOff)
             _settlesAt = now + holdDown;

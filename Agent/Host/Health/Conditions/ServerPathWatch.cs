@@ -103,7 +103,7 @@ internal sealed class ServerPathWatch(string node, RelayClient relay, IBalancer 
         var reach = director.Reach();
         List<KeyValuePair<string, Watched>> unreached;
         lock (_lock)
-            unreached = [.. _groups.Where(one => reach.GetValueOrDefault(one.Key) == ServerReach.None)];
+            unreached = [.. _groups.Where(one => ServerPath.FailsEveryCheck(reach.GetValueOrDefault(one.Key)))];
         if (unreached.Count == 0 || board.Latest is not { } own)
             return [];
         var up = own.Peers.Where(peer => peer.Up).Select(peer => peer.Node).ToList();
