@@ -168,7 +168,7 @@ internal static class ProblemRemedies
     public static Sentence RaiseWeight => $"End a drain, raise a weight, or add a real server.";
 
     public static Sentence ReachServers(string node) =>
-        $"Check the route from {node} to the real servers, and their firewalls. Until then they get no connections through it.";
+        $"Check the route from {node} to the real servers, its own firewall and theirs. Until then they get no connections through it.";
 
     public static Sentence RecoverRevision => $"Upgrade the agent on one of these nodes, and the portal recovers the revision.";
 

@@ -65,7 +65,7 @@ public static class RemedyGuide
         ProblemCode.GroupPinned => [Release],
         ProblemCode.ConditionFailed => [FixCondition(Node)],
         ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight, AwaitTable(Node), HoldService],
-        ProblemCode.ServerDown => [StartServer, PrepareServer, ReturnToService("SERVER")],
+        ProblemCode.ServerDown => [StartServer, PrepareServer, ReturnToService("SERVER"), ReachServers(Node)],
         ProblemCode.ServersUnreachable => [ReachServers(Node)],
         ProblemCode.ResourceImpaired => [RepairResource],
         ProblemCode.PingGroupDown => [CheckPingGroup],

@@ -94,6 +94,25 @@ public sealed class ServedServiceTests
         Assert.All(problems, one => Assert.StartsWith("Check the route from lb1", one.Remedy.Message, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(-600, 0, "Check the route from lb1")]
+    [InlineData(-600, -9, "Start the service")] // the standby has not checked since the server failed
+    [InlineData(0, 0, "Start the service")] // the owner has not checked since the server returned
+    public void A_down_server_that_the_standby_reaches_points_at_the_owners_path(int upSince, int passedAt, string remedy)
+    {
+        var status = Directing([], Web2).Status
+            .With("lb1", report => Checked(report, since: -2, at: -2))
+            .With("lb2", report => Checked(report.Directing(Http), upSince, passedAt));
+
+        var problem = Assert.Single(ClusterView.Of(status).Problems, one => one.Code == ProblemCode.ServerDown);
+        Assert.StartsWith(remedy, problem.Remedy.Message, StringComparison.Ordinal);
+
+        static NodeReport Checked(NodeReport report, int since, int at) => report with
+        {
+            Checks = [.. report.Checks.Select(check => check with { Since = report.At.AddSeconds(since), At = report.At.AddSeconds(at) })],
+        };
+    }
+
     [Fact]
     public void Only_a_probe_gets_default_checks_that_pass_through_IPVS()
     {

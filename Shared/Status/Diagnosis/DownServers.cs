@@ -56,12 +56,26 @@ internal sealed class DownServers(ClusterView view)
         };
     }
 
-    private static Sentence Remedy(DownPort lead) => lead switch
+    private Sentence Remedy(DownPort lead) => lead switch
     {
         { FailsSelfTest: true } => ProblemRemedies.PrepareServer,
         { Machine: { IsNode: false, IsDrained: true } away } => ProblemRemedies.ReturnToService(away.Name),
+        _ when PassesElsewhere(lead) => ProblemRemedies.ReachServers(lead.Director.Node),
         _ => ProblemRemedies.StartServer,
     };
+
+    private bool PassesElsewhere(DownPort port) => view.Deciding.Any(other => other.Checks.Any(check => Contradicts(other, check, port)));
+
+    /// <summary>Directors notice a failure or a return up to one check apart, so the two results must overlap in time.</summary>
+    private bool Contradicts(NodeReport other, CheckReport check, DownPort port)
+    {
+        if (check.State != CheckState.Up || check.RealServer != port.Endpoint || check.Service != port.Check.Service)
+            return false;
+        var failingFrom = view.OnPortalClock(port.Director, port.Check.Since) - TimeSpan.FromMilliseconds(port.Check.DurationMs);
+        var hasPassedSinceFailure = view.OnPortalClock(other, check.At) > failingFrom;
+        var hasFailedSincePassing = view.OnPortalClock(port.Director, port.Check.At) > view.OnPortalClock(other, check.Since);
+        return hasPassedSinceFailure && hasFailedSincePassing;
+    }
 
     /// <summary>The port that is the problem's subject. It stays so while others fail too, because a new subject is a new alert.</summary>
     private DownPort Lead(List<DownPort> ports)
@@ -97,6 +111,8 @@ internal sealed class DownServers(ClusterView view)
     private sealed record DownPort(
         string Endpoint, ServerMachine? Machine, bool IsDrained, List<(NodeReport Report, CheckReport Check)> Checks)
     {
+        public NodeReport Director => Checks[0].Report;
+
         public CheckReport Check => Checks[0].Check;
 
         public bool FailsSelfTest => Check.FailsSelfTest == true;
