@@ -17,6 +17,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
 {
     private readonly PingWatch _pings;
     private readonly ServerPathWatch _paths;
+    private readonly PauseWatch _pauses;
     private readonly VipVerifier? _verifier;
     private readonly PortWatch? _ports;
 
@@ -42,6 +43,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
             ReachesServers = () => [.. director.Reach().Where(group => group.Value == ServerReach.Some).Select(group => group.Key)],
         };
         _paths = new(state.Node, peers.NewClient(), director, state.Board, state.Log<ServerPathWatch>());
+        _pauses = new(state, peers.NewClient());
         var privileges = new VipPrivileges(host.Kernel.Privileges);
         var needs = new HostNeeds(addresses => ServiceAddresses.ResolveAll(addresses, host.Kernel), () => director.Unusable)
         {
@@ -99,6 +101,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
         Unserved.Dispose();
         Conditions.Dispose();
         _paths.Dispose();
+        _pauses.Dispose();
         Hooks.Dispose();
     }
 }

@@ -85,7 +85,49 @@ public sealed class QuietFaultTests : IDisposable
             "a cleanup does not end the problem");
     }
 
+    [RootFact]
+    public void Pauses_of_the_network_are_no_flapping_but_the_link_of_one_node_is()
+    {
+        _topology = SeparateHosts.Trio(new Group { Name = "web", Resources = [Vip] });
+        _hosts.StartAll(_topology);
+        AwaitOwner();
+        for (var pause = 0; pause < 3; pause++)
+            PauseNetwork();
+
+        // The standby b learns of the pauses only from the node that has reported them.
+        for (var flap = 0; flap < 3; flap++)
+        {
+            _hosts.Network.Unplug(2, network: 0);
+            _hosts.Until(() => LacksCarrier(2), "b keeps its carrier");
+            _hosts.Network.Plug(2, network: 0);
+            _hosts.Until(() => !LacksCarrier(2), "b does not get its carrier back");
+        }
+
+        _hosts.Until(() => Problem(2, "flapping:b/web/vip") is not null, "the link of b does not flap");
+        Assert.Contains(": 3 failures", Problem(2, "flapping:b/web/vip")!.Message, StringComparison.Ordinal);
+        Assert.Null(Problem(1, "flapping:a/web/vip"));
+    }
+
     public void Dispose() => _hosts.Dispose();
+
+    private void PauseNetwork()
+    {
+        var cables = _hosts.Network.Hosts.SelectMany(_ => Enumerable.Range(0, 2), (host, card) => (Host: host, Card: card)).ToList();
+        var reported = ReportedPauses();
+        cables.ForEach(cable => _hosts.Network.Unplug(cable.Host, cable.Card));
+        _hosts.Until(() => _hosts.Network.Hosts.All(host => !Report(host).Peers.Any(peer => peer.Up)), "the nodes still hear each other");
+        cables.ForEach(cable => _hosts.Network.Plug(cable.Host, cable.Card));
+        _hosts.Until(() => ReportedPauses() > reported, "the pause is not reported");
+        AwaitOwner();
+    }
+
+    private int ReportedPauses() => _hosts.Network.Hosts.Sum(host => _hosts.Events(host, EventKind.NetworkPaused).Count);
+
+    private bool LacksCarrier(int host) => Report(host).Conditions.Any(condition => condition.State == ConditionState.Failing);
+
+    private void AwaitOwner() => _hosts.Until(
+        () => Report(1).Groups is [{ State: GroupState.Started }] && _hosts.Network.Hosts.All(host => Report(host).Membership.MayRun),
+        "the group does not start");
 
     private void Start(IpResource vip, params NodeCondition[] conditions) =>
         Start(new Group { Name = "web", Resources = [vip], Conditions = conditions });
