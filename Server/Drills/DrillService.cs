@@ -73,7 +73,7 @@ public sealed class DrillService(
             AnswerWithin,
             cancellationToken)));
         if (seconds > 0 && answers.FirstOrDefault(a => !a.Ok)?.Error is { } error)
-            throw new OperationFailedException($"{error.Message} {(Sentence)$"Everything is connected again."}");
+            throw new OperationFailedException($"{Paragraph.Closed($"{error.Message}")} {(Sentence)$"Everything is connected again."}");
     }
 
     private static void Compare(OperationRun run, LiveCluster cluster, int step)

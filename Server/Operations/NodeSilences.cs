@@ -43,13 +43,22 @@ public sealed class NodeSilences(SilenceService silences, AlertStore alerts, Tim
         var started = await silences.StartAsync(run.Now.By, cluster.Name, node, ActionDefaults.SilenceMinutes, Reason, run.Ending);
         if (started.Error is { } error)
             throw new OperationFailedException($"{error.Message}");
-        run.Find([$"The alerts of {node} are silenced until it returns, for at most {ActionDefaults.SilenceMinutes} minutes."]);
+        run.Find([Announcement(node)]);
     }
+
+    private static Sentence Announcement(string node) =>
+        $"The alerts of {node} are silenced until it returns, for at most {ActionDefaults.SilenceMinutes} minutes.";
 
     private async Task EndIfInServiceAsync(OperationRun run, ClusterHead cluster)
     {
         var node = run.Now.Subject;
-        if (ServiceEdits.RecordOf(cluster.Topology, node) is null && await FindAsync(cluster, node) is { Reason: Reason })
+        if (ServiceEdits.RecordOf(cluster.Topology, node) is not null)
+            return;
+
+        // The findings are read after the action's end, when an undone or withdrawn one has no silence any more.
+        var announcement = Announcement(node).ToString();
+        run.Tell(now => now with { Findings = [.. now.Findings.Where(finding => finding != announcement)] });
+        if (await FindAsync(cluster, node) is { Reason: Reason })
             await silences.EndAsync(run.Now.By, cluster.Name, node, CancellationToken.None);
     }
 

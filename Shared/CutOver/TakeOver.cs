@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.CutOver;
@@ -105,14 +106,15 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
 
     private async Task<CutOverException> UndoAsync(Sentence failure, Func<HandBack, Task> undo)
     {
+        var cause = Paragraph.Closed(failure);
         try
         {
             await undo(new HandBack(Topology, nodes));
-            return new CutOverException($"{failure} The previous software is in charge again.") { HandedBack = true };
+            return new CutOverException($"{cause} The previous software is in charge again.") { HandedBack = true };
         }
         catch (CutOverException second)
         {
-            return new CutOverException($"{failure} The hand-back failed too: {second.Reason} "
+            return new CutOverException($"{cause} The hand-back failed too: {Paragraph.Closed(second.Reason)} "
                 + $"Failover may be off. Correct the cause, then run take-over or hand-back again.");
         }
     }

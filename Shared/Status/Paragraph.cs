@@ -9,4 +9,7 @@ internal static class Paragraph
     /// <param name="messages">At least one.</param>
     public static Sentence Of(IEnumerable<string> messages) => messages.Select(Sentence.Verbatim)
         .Aggregate((text, next) => text.ToString() is [.., '.' or '。'] ? Sentence.Join([text, next]) : $"{text}. {next}");
+
+    /// <summary>The message with a full stop, so that another can follow it.</summary>
+    public static Sentence Closed(Sentence message) => message.ToString() is [.., '.' or '!' or '?'] ? message : $"{message}.";
 }

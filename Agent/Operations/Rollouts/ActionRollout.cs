@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
 
@@ -48,7 +49,7 @@ internal sealed class ActionRollout(IActionHost host)
             ActionStep.Withdrawn => $"{undo.Subject} is back in service. See status.",
             _ => $"{undo.Subject} is back in service, but clients are not served yet. See status.",
         };
-        return (new ActionStep.Failed($"The action is undone. {reason} {state}"), end);
+        return (new ActionStep.Failed($"The action is undone. {Paragraph.Closed(reason)} {state}"), end);
     }
 
     private async Task<(ActionStep Result, ClusterStatus End)> WatchAsync(ActionPlan step)

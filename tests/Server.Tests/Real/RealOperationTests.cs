@@ -76,7 +76,9 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
         var failed = await cluster.EndedAsync((await cluster.BeginAsync(OperationKind.OutOfService, new { node = "a" })).Id);
         cluster.Job.Repair(2);
 
-        Assert.Matches("^The action is undone. job failed to start on b.*a is back in service, and clients are served", failed.Error);
+        Assert.Matches("^The action is undone. job failed to start on b.*[^.][.] a is back in service, and clients are served",
+            failed.Error);
+        Assert.DoesNotContain(failed.Findings, finding => finding.Contains("silenced", StringComparison.Ordinal));
         Assert.True(cluster.Job.Runs(1));
         await cluster.UntilAsync(s => s.Topology.Nodes[0] is { Standby: false, OutOfService: null } && s.Alerts.Silences.Count == 0,
             "a is in service, and no longer silenced");
