@@ -214,8 +214,20 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
             ObservationState.Failed => $"The test has never succeeded on {node}, perhaps because of a firewall: {detail}.",
             ObservationState.Unable => $"{node} cannot test it: {detail}.",
             _ when results.Find(IsFormerOwner) is { } former => $"{former.Node} has not tested it since it held the VIP.",
-            _ => (Sentence)$"No node can test it through the network, because each has the VIP itself.",
+            _ => WhyNoObserver(results),
         };
+    }
+
+    /// <param name="local">The results of the nodes that have the VIP themselves.</param>
+    private Sentence WhyNoObserver(List<Sighting> local)
+    {
+        var others = view.Status.Topology.Nodes.Select(node => node.Name).Except(Nodes(local), StringComparer.Ordinal).ToList();
+        if (others.Count == 0)
+            return $"No node can test it through the network, because each has the VIP itself.";
+        var absent = others.FindAll(node => !view.IsReporting(node));
+        if (absent.Count > 0)
+            return $"Only a node without the VIP can test it, and there is no report from {Some(absent)}.";
+        return $"Only a node without the VIP can test it, and none has reported a test yet.";
     }
 
     /// <summary>Observer and owner of a pair swap roles in a yield, which does not show that the outage is over.</summary>

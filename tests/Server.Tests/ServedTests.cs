@@ -64,7 +64,7 @@ public sealed class ServedTests
         (ClusterStatus Status, string Reason)[] cases =
         [
             (Healthy, "No node has reported a test"),
-            (Seen(("lb1", Echo(Local))), "each has the VIP itself"),
+            (Seen(("lb1", Echo(Local))), "none has reported a test yet"),
             (Seen(("lb1", Echo(Local)), ("lb2", Echo(Local))), "lb2 has not tested it since it held the VIP"),
             (Seen(("lb2", Lost with { Worked = false })), "never succeeded on lb2"),
             (Seen(("lb2", Lost with { Worked = false }), ("lb2", Echo(Answered) with { Test = ClientTest.Neighbour })), "never succeeded"),
@@ -79,6 +79,19 @@ public sealed class ServedTests
             Assert.Equal(("unverified", Vip + ", http"), (view.Verdict.Data["clients"], view.Verdict.Data["unverified"]));
             Assert.Contains(one.Reason, view.Served.All[0].Message, StringComparison.Ordinal);
         });
+    }
+
+    [Fact]
+    public void An_owner_without_observers_says_why_it_has_none()
+    {
+        var status = Seen(("lb1", Echo(Local)));
+        var alone = status with { Topology = Plain with { Nodes = [Plain.Nodes[0]] }, Nodes = [status.Nodes[0]] };
+        var peerNeverJoined = alone with { Topology = Plain with { Nodes = [.. Plain.Nodes.Take(2)] } };
+
+        Assert.Equal("Only a node without the VIP can test it, and there is no report from lb2.", Reason(peerNeverJoined));
+        Assert.EndsWith("each has the VIP itself.", Reason(alone), StringComparison.Ordinal);
+
+        static string Reason(ClusterStatus status) => ClusterView.Of(status).Served.All[0].Message;
     }
 
     [Fact]
