@@ -14,10 +14,10 @@ public static class VerdictMetrics
             c => c.Problems.CountBy(p => (p.Code, p.Severity))
             .Select(k => new Sample(k.Value, ("code", k.Key.Code), ("severity", k.Key.Severity.ToString().ToLowerInvariant())))),
         new("clusterportal_vip_served", "1 for what the VIP's observers see: served, not-served or unverified",
-            c => c.Served.All.Where(s => s.Service is null)
+            c => c.ServedAsShown.Where(s => s.Service is null)
                 .Select(s => new Sample(1, ("vip", s.Address!), ("state", ServedView.Word(s.State))))),
         new("clusterportal_service_served", "1 for what the virtual service's observers see: served, not-served or unverified",
-            c => c.Served.All.Where(s => s.Service is not null).DistinctBy(s => s.Service, StringComparer.Ordinal)
+            c => c.ServedAsShown.Where(s => s.Service is not null).DistinctBy(s => s.Service, StringComparer.Ordinal)
                 .Select(s => new Sample(1, ("service", s.Service!), ("state", ServedView.Word(s.State))))),
     ];
 }

@@ -33,7 +33,7 @@ public sealed record ClientOutcome(ServedStatus Seen, int Addresses, ClusterProb
     {
         var outages = view.Problems.Where(IsOutage)
             .ToLookup(p => (p.SubjectKind, p.Subject));
-        return [.. view.Served.All.Select(seen => new ClientOutcome(seen, 1, outages.Count == 0 ? null : OutageOf(seen)))
+        return [.. view.ServedAsShown.Select(seen => new ClientOutcome(seen, 1, outages.Count == 0 ? null : OutageOf(seen)))
             .GroupBy(one => one.Subject).Select(alike => alike.MinBy(one => one.Rank)! with { Addresses = alike.Count() })];
 
         ClusterProblem? OutageOf(ServedStatus seen) => outages[(SubjectKind.Group, seen.Group)]

@@ -27,6 +27,7 @@ public sealed class ClusterView
     private IReadOnlyList<ClusterProblem>? _problems;
     private Verdict? _verdict;
     private ServedView? _served;
+    private IReadOnlyList<ServedStatus>? _servedAsShown;
     private IReadOnlyList<ClientOutcome>? _clients;
     private IReadOnlyList<RootCause>? _rootCauses;
     private IReadOnlyList<MoveView>? _moves;
@@ -101,6 +102,9 @@ public sealed class ClusterView
     /// <value>What the nodes see when they test the VIPs and services as clients.</value>
     public ServedView Served => _served ??= new(this);
 
+    /// <value><see cref="Served"/> for people and metrics, without the claims that a warning puts in doubt. Nothing moves by it.</value>
+    internal IReadOnlyList<ServedStatus> ServedAsShown => _servedAsShown ??= LocalOnlyRules.Qualify(this);
+
     /// <value>The most severe first, and each cause before its effects.</value>
     public IReadOnlyList<ClusterProblem> Problems => _problems ??= ProblemList.Of(this);
 
@@ -151,7 +155,7 @@ public sealed class ClusterView
         var judged = status with
         {
             Verdict = view.Verdict,
-            Served = view.Served.All,
+            Served = view.ServedAsShown,
             Recent = status.Recent?.With(view),
             Problems = [.. view.Problems.Take(MostProblems)],
             ProblemsOmitted = view.Problems.Count > MostProblems ? view.Problems.Count - MostProblems : null,

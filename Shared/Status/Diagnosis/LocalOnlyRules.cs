@@ -8,7 +8,7 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>
 /// A server that passes its condition on the owner, but has never answered the check at the VIP: it listens only on the loopback
 /// address, replies from another address, or is behind a firewall. That firewall may admit the clients, so this is only a warning.
-/// It leaves the VIP's served state alone, because moves and rollbacks follow that.
+/// It leaves <see cref="ClusterView.Served"/> alone, because moves and rollbacks follow that, and changes only what is shown.
 /// </summary>
 internal static class LocalOnlyRules
 {
@@ -24,6 +24,26 @@ internal static class LocalOnlyRules
         var checks = DefaultClientChecks.Add(view.Status.Topology).Groups.ToLookup(g => g.Name, g => g.ClientCheck, StringComparer.Ordinal);
         return view.Groups.Where(group => group.IsWanted && failures.Contains(group.Name))
             .Select(group => Of(view, group, checks[group.Name].First(), failures[group.Name])).OfType<Finding>();
+    }
+
+    /// <summary>The results of the tests, in which a VIP with this warning is unverified although it answers ping.</summary>
+    public static IReadOnlyList<ServedStatus> Qualify(ClusterView view)
+    {
+        var warnings = view.Problems.Where(IsThisWarning).ToList();
+        return warnings.Count == 0 ? view.Served.All : [.. view.Served.All.Select(tested => Qualify(tested, warnings))];
+    }
+
+    private static bool IsThisWarning(ClusterProblem problem) =>
+        problem.Code == ProblemCode.PartlyServed && problem.Data.GetValueOrDefault("reason") == Reason;
+
+    private static ServedStatus Qualify(ServedStatus tested, List<ClusterProblem> warnings)
+    {
+        if (tested is not { State: ServedState.Served, Service: null })
+            return tested;
+        if (warnings.Find(one => one.Data["address"] == tested.Address) is not { } warning)
+            return tested;
+        Sentence why = $"{Sentence.Reported(tested.Message)} But the check of its service has never passed on {Some(warning.Nodes)}.";
+        return Testimony.Unverified(tested.Group, why) with { Address = tested.Address };
     }
 
     private static bool IsGroupCheck(VipObservation seen) => seen is { Test: ClientTest.Check, Service: null, Addresses.Count: > 0 };

@@ -83,7 +83,7 @@ internal static class VerdictRules
     /// <summary>The absence of a known fault does not show that clients are served. Only an observer's answer does.</summary>
     private static void AddEvidence(ClusterView view, Dictionary<string, string> data)
     {
-        var all = view.Served.All;
+        var all = view.ServedAsShown;
         var open = all.Where(one => one.State != ServedState.Served || one.LossyFor.Count > 0)
             .Select(one => one.Service ?? one.Address!).ToList();
         if (open.Count > 0)

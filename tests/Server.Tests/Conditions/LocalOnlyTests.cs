@@ -31,6 +31,22 @@ public sealed class LocalOnlyTests
         Assert.Empty(view.Served.OfGroup("vip")!.FailsFor);
     }
 
+    [Fact]
+    public void The_VIP_is_shown_as_unverified_but_moves_and_rollbacks_still_follow_its_ping()
+    {
+        var status = ClusterView.Judged(Seen(Checking(Dns), Silent), earlier: null);
+        var view = ClusterView.Of(status);
+
+        var shown = Assert.Single(view.Clients);
+        Assert.Equal(ServedState.Unverified, shown.State);
+        Assert.Equal("It answers ping from lb2. But the check of its service has never passed on lb2.", shown.Message);
+        Assert.Equal(ServedState.Unverified, Assert.Single(status.Served!).State);
+        Assert.Equal("unverified", view.Evidence["clients"]);
+
+        var withoutWarning = ClusterView.Of(Status(Checking(Dns)).With("lb2", report => report with { Observations = [Ping] }));
+        Assert.Equivalent(withoutWarning.Served.All, view.Served.All, strict: true);
+    }
+
     [Theory]
     [InlineData(Dns, TestFailure.Error, true)]
     [InlineData("dns://127.0.0.1:5353", TestFailure.Refused, true)]

@@ -11,7 +11,7 @@ internal static class ServedText
 
     public static IEnumerable<(string Name, string Value)> Of(ClusterView view)
     {
-        var all = view.Served.All;
+        var all = view.ServedAsShown;
         foreach (var one in all.OrderBy(ServedView.Rank).Take(MostLines))
         {
             // A test can pass although clients get nothing, as from a database that cannot commit.
