@@ -29,8 +29,8 @@ public static class Ages
     /// <summary>For the datetime attribute.</summary>
     public static string Machine(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>Milliseconds with one decimal.</summary>
-    public static string Ms(double value) => value.ToString("0.0", CultureInfo.InvariantCulture);
+    /// <summary>Milliseconds, with one decimal below a second.</summary>
+    public static string Ms(double value) => value.ToString(value < 1_000 ? "0.0" : "0", CultureInfo.InvariantCulture);
 
     /// <summary>With its unit: milliseconds below a second, otherwise seconds.</summary>
     public static string Downtime(this IStringLocalizer localizer, double ms) => localizer.Length((long)Math.Round(ms));

@@ -122,7 +122,7 @@ public static class Sentences
         if (name is "detail" or "what" or "operation" or "result")
             return Phrasebook.Tell(value);
         return name.EndsWith("Ms", StringComparison.Ordinal) && double.TryParse(value, CultureInfo.InvariantCulture, out var ms)
-            ? ms.ToString("0.#", CultureInfo.InvariantCulture)
+            ? ms.ToString(ms < 1_000 ? "0.#" : "0", CultureInfo.InvariantCulture)
             : Phrasebook.Tell(KeyedText.OrVerbatim(value));
     }
 }

@@ -30,6 +30,17 @@ public sealed partial class SentenceTests : Circuit
         Assert.Equal(["99\u202f999", "100K", "2100K", "123M"], new ulong[] { 99_999, 100_000, 2_100_000, 123_456_789 }.Select(Ages.Short));
     }
 
+    [Theory]
+    [InlineData(302.44, "302.4")]
+    [InlineData(30_035.8, "30036")]
+    public void Milliseconds_have_a_decimal_only_below_a_second(double ms, string told)
+    {
+        var data = new Dictionary<string, string>(StringComparer.Ordinal) { ["sinceMs"] = FormattableString.Invariant($"{ms}") };
+
+        Assert.Equal(told, Ages.Ms(ms));
+        Assert.EndsWith($" {told} ms.", L.Event("web1", EventKind.NodeDead, data));
+    }
+
     [Fact]
     public void A_partition_without_quorum_has_a_sentence_of_its_own() =>
         Assert.StartsWith("Partition WITHOUT quorum:", L.Event(Samples.Events()[4]));
