@@ -1,7 +1,9 @@
 using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Heartbeat;
@@ -83,6 +85,50 @@ public sealed class UdpPathTests
         Assert.Equal(["path-unusable all: there is no interface eth8", "path-unusable six: there is no interface eth8"], warnings);
     }
 
+    [RootFact]
+    public void An_interface_that_is_down_is_logged_once_and_so_is_its_return()
+    {
+        using var hosts = new TwoHosts();
+        var log = new PathLog();
+        var gate = new PacketGate(Guid.Empty, new HybridClock(TimeProvider.System), new AgentCounters());
+        gate.Use(Samples.Keys());
+        gate.Encode([1]);
+        using var waiter = new EventLoopWaiter(capacity: 8);
+        using var paths = new PathSet("a", waiter, new AgentCounters(), log);
+        hosts.Node.Run(() => paths.Apply(new ClusterTopology { Name = "pair", Nodes = Nodes, Paths = [Paths[0]] }, LeaseClock.Now));
+
+        Tool.Ip(hosts.NodeName, "link set eth0 down");
+        hosts.Node.Run(SendAndRetry);
+        Assert.Equal(["heartbeat path four is open", "heartbeat path four cannot be used"], log.Lines.Select(line => line.Split(':')[0]));
+
+        Tool.Ip(hosts.NodeName, "link set eth0 up");
+        hosts.Node.Run(SendAndRetry);
+        Assert.Equal(["heartbeat path four is open"], log.Lines.Skip(2));
+
+        void SendAndRetry()
+        {
+            for (var heartbeat = 0; heartbeat < 20; heartbeat++)
+            {
+                paths.Send(gate, new byte[PacketGate.BufferLength]);
+                paths.OpenMissing(LeaseClock.Now);
+            }
+        }
+    }
+
     private static Node NodeOf(string name, int host) =>
         new() { Name = name, Addresses = [new NodeAddress("four", $"10.99.0.{host}"), new NodeAddress("six", $"fd99::{host}")] };
+
+    private sealed class PathLog : ILogger<PathSet>
+    {
+        public List<string> Lines { get; } = [];
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Lines.Add(formatter(state, exception));
+    }
 }

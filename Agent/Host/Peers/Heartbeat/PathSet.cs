@@ -106,6 +106,8 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
             var refused = 0;
             for (var copy = 0; copy < gate.Copies; copy++)
                 refused = Send(path, i, copy, path is UdpPath ? forms : (true, 0), gate, buffer); // a serial line has no MTU
+            if (entry.IsOnTrial && (refused == 0 || refused < path.TargetCount))
+                LogWorking(entry);
             if (refused == 0)
             {
                 entry.Refusals = 0;
@@ -142,7 +144,8 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
     {
         Close(_entries[index]);
         _entries[index].Trouble = reason;
-        LogMissing(_entries[index].Declared.Name, reason.ToString());
+        _entries[index].IsOnTrial = true;
+        LogTrouble(_entries[index], reason.ToString());
         Say(LeaseClock.Now);
     }
 
@@ -184,14 +187,28 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
             entry.Number = waiter.Add(entry.Path.Handle);
             entry.Refusals = 0;
             entry.Trouble = null;
-            LogOpened(entry.Declared.Name);
+            if (!entry.IsOnTrial)
+                LogWorking(entry);
         }
         catch (Exception e) when (e is SocketException or FormatException or KernelException)
         {
-            if (entry.Trouble?.ToString() != e.Message)
-                LogMissing(entry.Declared.Name, e.Message);
+            LogTrouble(entry, e.Message);
             entry.Trouble = (e as KernelException)?.Said ?? $"{e.Message}";
         }
+    }
+
+    private void LogWorking(Entry entry)
+    {
+        entry.IsOnTrial = false;
+        entry.LoggedTrouble = null;
+        LogOpened(entry.Declared.Name);
+    }
+
+    private void LogTrouble(Entry entry, string reason)
+    {
+        if (entry.LoggedTrouble != reason)
+            LogMissing(entry.Declared.Name, reason);
+        entry.LoggedTrouble = reason;
     }
 
     private void Close(Entry entry)
@@ -238,5 +255,10 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
         public int Refusals { get; set; }
 
         public Sentence? Trouble { get; set; }
+
+        /// <summary>It was lost, and has sent nothing since. Its opening is no news, because it opens on a dead interface too.</summary>
+        public bool IsOnTrial { get; set; }
+
+        public string? LoggedTrouble { get; set; }
     }
 }
