@@ -22,9 +22,21 @@ public static class AlertConditions
         var silencing = new Silencing(view, now);
         var faults = view.Problems.Where(p => p.Severity > ProblemSeverity.Info || p.Code == ProblemCode.PortalUpkeep)
             .Where(p => only?.Contains(p.Key) != false && IsFault(p, view)).ToList();
-        var roots = RootCause.Of(faults).SelectMany(root => root.Consequences, (root, effect) => (effect.Key, root.Problem))
-            .ToDictionary(StringComparer.Ordinal);
+        var roots = RootsByConsequence(faults);
         return faults.ConvertAll(p => Of(p, roots.GetValueOrDefault(p.Key), view, silenceSeconds) with { Silenced = silencing.Covers(p) });
+    }
+
+    /// <summary>By the key of each fault that follows from another: the fault at the start of that chain.</summary>
+    private static Dictionary<string, ClusterProblem> RootsByConsequence(List<ClusterProblem> faults)
+    {
+        var roots = new Dictionary<string, ClusterProblem>(StringComparer.Ordinal);
+        foreach (var root in RootCause.Of(faults))
+        {
+            foreach (var consequence in root.Consequences)
+                roots.Add(consequence.Key, root.Problem);
+        }
+
+        return roots;
     }
 
     private static bool IsFault(ClusterProblem problem, ClusterView view) => KindOf(problem) switch
@@ -62,19 +74,18 @@ public static class AlertConditions
     /// <param name="root">The fault that the problem follows from, if any.</param>
     private static ClusterAlert Of(ClusterProblem problem, ClusterProblem? root, ClusterView view, int silenceSeconds)
     {
-        var (kind, warning) = (KindOf(problem), problem.Data.GetValueOrDefault("warning"));
-        var causes = problem.Causes.Take(MostCauses).Select(key => view.Problems.First(p => p.Key == key).Message).ToList();
-        if (problem.Code is ProblemCode.NodePartitioned or ProblemCode.NoQuorum && view.DrillAt(view.Status.At) is { } drill)
-            causes.Insert(0, Sentence.Text($"The drill \"{drill}\" is running."));
-        var origin = problem.Causes.Count > 0 ? QuotedCause.OriginOf(view, problem) : problem;
+        var kind = KindOf(problem);
+        var warning = problem.Data.GetValueOrDefault("warning");
+        var rootKey = root is null ? null : ClusterProblem.KeyOf(KindOf(root), root.Subject, root.Item);
         (string Name, string? Value)[] data =
         [
             ("reason", warning is null ? kind : NodeFault), ("subject", problem.Subject), ("nodes", string.Join(", ", problem.Nodes)),
             ("item", IsOpenWithoutItem(problem, view) ? null : problem.Item),
             ("severity", problem.Severity == ProblemSeverity.Critical ? Notice.Critical : Notice.Warning),
             ("message", problem.Message), ("remedy", problem.Remedy.Message),
-            ("root", origin.Key == problem.Key ? null : origin.Message), ("cause", causes.Count > 0 ? Alert.Sentences(causes) : null),
-            ("follows", root is null ? null : ClusterProblem.KeyOf(KindOf(root), root.Subject, root.Item)),
+            ("root", OriginMessage(problem, view)),
+            ("cause", CauseMessages(problem, view)),
+            ("follows", rootKey),
             ("since", problem.Since.ToString("O", CultureInfo.InvariantCulture)),
             ("fault", warning is null ? null : kind), ("warning", warning), ("waiting", problem.Data.GetValueOrDefault("waiting")),
             ("seconds", kind == ProblemCode.ClusterSilent ? silenceSeconds.ToString(CultureInfo.InvariantCulture) : null),
@@ -83,5 +94,24 @@ public static class AlertConditions
         // A program's output may hold NUL, which PostgreSQL refuses.
         return new(kind, problem.Subject, default,
             data.Where(d => d.Value is not null).ToDictionary(d => d.Name, d => d.Value!.Replace('\0', ' '), StringComparer.Ordinal));
+    }
+
+    /// <summary>The message of the problem that this one goes back to. Null: it is its own origin.</summary>
+    private static string? OriginMessage(ClusterProblem problem, ClusterView view)
+    {
+        if (problem.Causes.Count == 0)
+            return null;
+        var origin = QuotedCause.OriginOf(view, problem);
+        return origin.Key == problem.Key ? null : origin.Message;
+    }
+
+    /// <summary>The problem's direct causes as one text, after a drill that explains it. Null: there are none.</summary>
+    private static string? CauseMessages(ClusterProblem problem, ClusterView view)
+    {
+        var causes = problem.Causes.Take(MostCauses).Select(key => view.Problems.First(p => p.Key == key).Message).ToList();
+        var mayBeDrill = problem.Code is ProblemCode.NodePartitioned or ProblemCode.NoQuorum;
+        if (mayBeDrill && view.DrillAt(view.Status.At) is { } drill)
+            causes.Insert(0, Sentence.Text($"The drill \"{drill}\" is running."));
+        return causes.Count > 0 ? Alert.Sentences(causes) : null;
     }
 }
