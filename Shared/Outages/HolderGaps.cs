@@ -98,6 +98,8 @@ internal sealed class HolderGaps
 
         private bool IsDown => _down is [.., var last] && last.To == Moment.Never;
 
+        private bool HasRestarted => _changes.Exists(change => change.Fact.IsArrival && change.Key.Node == holder);
+
         public void Note(SignalSample sample)
         {
             if (!sample.IsLast && !ReferenceEquals(sample.Change, first.Change))
@@ -117,7 +119,7 @@ internal sealed class HolderGaps
             SetDown(isDown: false, end);
             return new(new(first.At, end), _down, _changes)
             {
-                IsOutage = hasMoved || _down.Count > 0,
+                IsOutage = hasMoved || _down.Count > 0 || HasRestarted,
                 IsBounded = first.IsLast || HasBracket(),
                 FormerHolder = holder,
             };

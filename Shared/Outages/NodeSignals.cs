@@ -5,11 +5,11 @@ internal sealed class NodeSignals
 {
     private readonly Dictionary<SignalKey, SignalValue> _values = [];
 
-    /// <summary>Begins with the values that the signals had before their first samples.</summary>
+    /// <summary>Begins with the values that the signals had before their first changes.</summary>
     public NodeSignals(IReadOnlyList<SignalSample> samples)
     {
-        foreach (var first in samples.DistinctBy(sample => sample.Key))
-            _values[first.Key] = first.IsLast ? first.Value : first.Key.Usual;
+        foreach (var first in samples.Select(sample => sample.Change).OrderBy(one => one.Bracket.To.Place).DistinctBy(one => one.Key))
+            _values[first.Key] = first.Fact.From is null ? first.Key.Usual : first.Fact.Former;
     }
 
     /// <value>Those that certainly do.</value>

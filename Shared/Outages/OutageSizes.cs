@@ -59,14 +59,23 @@ internal sealed class OutageSizes(Clocks clocks)
 
     private RecordedOutage Bracketed(Gap gap, List<ProbedGap> seen)
     {
-        var ended = gap.Down.Where(down => down.To != Moment.Never);
-        var lowMs = ended.Sum(down => Math.Max(0, clocks.Between(down.From.Reading, down.To.Reading).LeastUs)) / 1_000;
+        var lowMs = gap.Down.Where(down => down.To != Moment.Never).Sum(down => LeastUs(down, gap)) / 1_000;
         var from = gap.IsBounded || gap.Down.Count == 0 ? gap.Whole.From : gap.Down[0].From;
         var outage = Describe(from, new(lowMs, gap.IsBounded ? Math.Max(lowMs, HighMs(gap.Whole)) : null), gap, seen);
         if (gap.Whole.To != Moment.Never)
             return outage;
         var isDown = gap.Down is [.., var last] && last.To == Moment.Never;
         return outage with { DownSince = isDown ? Date(gap.Down[^1].From) : DateTimeOffset.MaxValue };
+    }
+
+    /// <summary>A stop that seems to precede the down time may have come later, by the error of the clocks.</summary>
+    private long LeastUs(Stretch down, Gap gap)
+    {
+        var stop = gap.Changes[0].Bracket.To;
+        var leastUs = clocks.Between(down.From.Reading, down.To.Reading).LeastUs;
+        if (gap.Changes[0].Fact is { Key.Signal: Signal.Holds, Value: SignalValue.Bad } && stop.Place < down.From.Place)
+            leastUs = Math.Min(leastUs, clocks.Between(stop.Reading, down.To.Reading).LeastUs);
+        return Math.Max(0, leastUs);
     }
 
     private long HighMs(Stretch whole) =>

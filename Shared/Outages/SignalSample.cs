@@ -15,7 +15,7 @@ internal sealed record SignalSample(Change Change, Moment At, SignalValue Value,
     /// <summary>Oldest first.</summary>
     public static List<SignalSample> Of(IEnumerable<Change> changes)
     {
-        var samples = changes.SelectMany(Both).OrderBy(sample => sample.At.Place).ToList();
+        var samples = StaleSamples.Remove([.. changes.SelectMany(Both).OrderBy(sample => sample.At.Place)]);
         var previous = new Dictionary<SignalKey, SignalSample>();
         foreach (var sample in samples)
         {

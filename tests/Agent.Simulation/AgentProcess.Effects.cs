@@ -78,6 +78,8 @@ public sealed partial class AgentProcess : IEffectHandler
 
     void IEffectHandler.Handle(EmitEvent effect)
     {
+        if (_signals is var (_, holds, _))
+            holds.Hear(effect);
         if (effect.Kind == Shared.Contracts.EventKind.OrderGiven && effect.Data.TryGetValue("cause", out var cause))
             _cluster.Causes.Add((effect.Data["group"], $"{effect.Data["reason"]} {cause}"));
         _cluster.Listener?.Invoke(_machine.Name, effect);

@@ -13,8 +13,10 @@ public sealed partial class GroupRunner
             return Presence.Absent;
         if (FirstVip(run) is { } vip)
         {
-            if (!run.Addresses.TryGetValue(vip, out var address) || !vipFilter.IsOpen(address.Address) || now >= lease.End)
+            if (!run.Addresses.TryGetValue(vip, out var address))
                 return Presence.Absent;
+            if (!vipFilter.IsOpen(address.Address) || now >= lease.End)
+                return vipFilter.IsComplete ? Presence.Absent : Presence.Partial;
             if (_reportedCarriers.Contains(address.Interface))
                 return Presence.WithoutCarrier;
         }

@@ -19,10 +19,15 @@ internal sealed class HoldWatch(SignalLog log, GroupRunner runner, PlannedStops 
     private IReadOnlyList<Group> _declared = [];
     private Instant _lookedAt = Instant.Past;
     private Instant _leaseEnd = Instant.Past;
+    private TimeSpan _longestSleep = TimeSpan.FromMinutes(1);
+
+    /// <summary>The last time in which the loop stood still, and so noticed nothing.</summary>
+    private (Instant From, Instant To) _stall = (Instant.Past, Instant.Past);
 
     public void Follow(ClusterTopology topology)
     {
         _declared = EnabledResources.Of(topology).Groups;
+        _longestSleep = TimeSpan.FromMilliseconds(2 * topology.Timing.KeepaliveMs) + Punctual;
         foreach (var (name, group) in _groups.ToList())
         {
             group.Declared = null;
@@ -47,17 +52,26 @@ internal sealed class HoldWatch(SignalLog log, GroupRunner runner, PlannedStops 
         if (group is null || resource is null || resource.OnFail == FailureAction.Ignore || group.Unmanaged == true)
             return;
         var now = lease.Now;
-        var wellAt = WellAt(failure, resource, now);
+        NoteStall(now);
+        var wellAt = BeforeStall(WellAt(failure, resource, now));
+        var mayHeal = resource is IpResource;
         var detail = Sentence.Text($"{failure.Resource} has failed on {log.Node}: {failure.Error}");
-        _groups.GetValueOrDefault(group.Name)?.Fail(SignalValue.Bad, wellAt, now, detail);
+        _groups.GetValueOrDefault(group.Name)?.Fail(SignalValue.Bad, wellAt, now, detail, mayHeal);
         foreach (var follower in _declared.Where(other => Needs(other, group)))
-            _groups.GetValueOrDefault(follower.Name)?.Fail(SignalValue.Doubtful, wellAt, now, detail);
+            _groups.GetValueOrDefault(follower.Name)?.Fail(SignalValue.Doubtful, wellAt, now, detail, mayHeal);
+    }
+
+    public void Hear(EmitEvent said)
+    {
+        if (said.Kind is EventKind.CopyFound or EventKind.CopyAdopted)
+            _groups.GetValueOrDefault(said.Data["group"])?.FindCopy(lease.Now);
     }
 
     /// <param name="began">When the turn began. Until then nothing has changed, except that the lease may have ended.</param>
     public void Look(Instant began)
     {
         var now = lease.Now;
+        NoteStall(began);
         var servedUntil = began < _leaseEnd ? began : LastLeased(began);
         for (var i = 0; i < _groups.Count; i++)
         {
@@ -65,7 +79,8 @@ internal sealed class HoldWatch(SignalLog log, GroupRunner runner, PlannedStops 
             var presence = runner.PresenceOf(name, now);
             if (presence == Presence.Serving && stops.IsLeaving(name))
                 presence = Presence.Partial;
-            group.Confirm(presence == Presence.WithoutCarrier ? servedUntil - KernelDelay : servedUntil, began);
+            var noticedAfter = presence == Presence.WithoutCarrier ? KernelDelay : TimeSpan.Zero;
+            group.Confirm(began == _stall.To ? _stall.From : servedUntil - noticedAfter, began);
             group.Sample(presence, runner.IsStopping(name), now);
         }
 
@@ -86,6 +101,15 @@ internal sealed class HoldWatch(SignalLog log, GroupRunner runner, PlannedStops 
     private static bool Needs(Group follower, Group group) =>
         follower.Constraints.Any(constraint => constraint.Group == group.Name && GroupServices.IsRequirement(constraint))
         || follower.Resources.OfType<PrimaryResource>().Any(role => group.Resources.Any(clone => clone.Name == role.Of));
+
+    private void NoteStall(Instant now)
+    {
+        if (_lookedAt != Instant.Past && now - _lookedAt > _longestSleep)
+            _stall = (_lookedAt, now);
+    }
+
+    /// <summary>What has broken during a stall may be found only by the first renewal after it.</summary>
+    private Instant BeforeStall(Instant at) => at - _longestSleep <= _stall.To ? Instant.Min(at, _stall.From) : at;
 
     private Instant LastLeased(Instant began) => began - _leaseEnd < Punctual ? Instant.Max(_leaseEnd, _lookedAt) : _lookedAt;
 }

@@ -56,7 +56,8 @@ internal sealed class LostHolders(SignalLog log)
             var isTakenOver = !group.OnEveryMember && here is ({ State: GroupState.Started } or { RunningPeer: not null });
             if (!isCertain && !isTakenOver)
                 continue;
-            log.Witness(KeyOf(peer.Node, name), SignalValue.Good, SignalValue.Bad, aliveAt, now);
+            var value = isCertain ? SignalValue.Bad : SignalValue.Doubtful;
+            log.Witness(KeyOf(peer.Node, name), SignalValue.Good, value, aliveAt, now);
             _told[(peer.Node, name)] = new(peer.Life, now, isCertain);
         }
     }

@@ -58,10 +58,12 @@ internal sealed class SignalLog(string node, string clock, IEventSink events)
             if (!_states.TryGetValue(key, out var state) && value == key.Usual)
                 return;
             state ??= _states[key] = new(key.Usual);
+            var formerSince = state.ChangedAt;
             if (!state.Take(value, to))
                 return;
+            var formerAt = from is { } sampled ? Instant.Max(sampled, formerSince) : state.RestoredAt;
             var isFlapping = key.Signal != Signal.Holds && state.IsFlapping;
-            Tell(key, state, isFlapping ? SignalValue.Doubtful : value, from ?? state.RestoredAt, to, detail);
+            Tell(key, state, isFlapping ? SignalValue.Doubtful : value, formerAt, to, detail);
         }
     }
 

@@ -22,6 +22,14 @@ internal sealed class WatchedGroup(SignalLog log, string name)
     /// <summary>The last moment at which a failed resource was certainly still failed; null: none has failed.</summary>
     private Instant? _failedUntil;
 
+    /// <summary>A VIP's carrier may return by itself. Any other resource stays failed until it is restarted.</summary>
+    private bool _mayHeal;
+
+    private Instant _servesSince = Instant.Past;
+
+    /// <summary>It ran before this process began.</summary>
+    private bool _isInherited;
+
     /// <value>Null: the topology no longer has it.</value>
     public Group? Declared { get; set; }
 
@@ -29,13 +37,18 @@ internal sealed class WatchedGroup(SignalLog log, string name)
 
     public static bool Samples(SignalKey key) => key is { Signal: Signal.Holds } or { Signal: Signal.Works, Part: Resources };
 
-    public void Fail(SignalValue value, Instant wellAt, Instant now, string detail)
+    public void Fail(SignalValue value, Instant wellAt, Instant now, string detail, bool mayHeal)
     {
         if (_certain?.Value != SignalValue.Good)
             return;
-        log.Note(_works, value, wellAt, now, detail);
+        var mayBeOlderThanAgent = _isInherited && wellAt - _servesSince < LongestReaction;
+        log.Note(_works, value, mayBeOlderThanAgent ? null : Instant.Max(wellAt, _servesSince), now, detail);
+        _mayHeal = mayHeal;
         _failedUntil = now;
     }
+
+    /// <summary>Somebody has started or migrated it here by hand, and nobody knows when.</summary>
+    public void FindCopy(Instant now) => log.Witness(_holds, SignalValue.Doubtful, SignalValue.Bad, now, now);
 
     /// <summary>What the previous sample showed was still so when this turn began.</summary>
     public void Confirm(Instant servedUntil, Instant began)
@@ -59,7 +72,9 @@ internal sealed class WatchedGroup(SignalLog log, string name)
         else if (value == _certain?.Value)
             return;
         log.Note(_holds, value, _certain?.Until, now);
+        _isInherited = _certain is null;
         _certain = (value, now);
+        _servesSince = now;
     }
 
     private SignalValue ValueOf(Presence presence)
@@ -75,7 +90,7 @@ internal sealed class WatchedGroup(SignalLog log, string name)
             return;
         if (isStopping)
         {
-            _failedUntil = now;
+            _failedUntil = _mayHeal ? until : now;
         }
         else if (Presence != Presence.Serving || now - until > LongestReaction)
         {

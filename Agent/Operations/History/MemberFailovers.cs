@@ -57,7 +57,7 @@ internal static class MemberFailovers
     private static string CauseByFacts(RecordedOutage outage)
     {
         var first = outage.Facts[0];
-        if (outage.Facts.Any(fact => fact.Source?.Node != fact.Key.Node && fact.Value == SignalValue.Bad))
+        if (outage.Facts.Any(fact => fact.Source?.Node != fact.Key.Node && fact.Value != SignalValue.Good))
             return OrderCause.NodeLost;
         if (first.Key.Part.StartsWith(SignalKey.Condition, StringComparison.Ordinal))
             return OrderCause.Condition;

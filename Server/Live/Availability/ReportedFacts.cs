@@ -156,10 +156,11 @@ internal sealed class ReportedFacts
 
     private static Difference? OfSilence(ClusterView view, GroupView group, SignalKey key, SignalValue told, DateTimeOffset now)
     {
-        if (told != SignalValue.Good || group.Declared.OnEveryMember || group.Owners.Count == 0)
+        if (told is not (SignalValue.Good or SignalValue.Doubtful) || group.Declared.OnEveryMember || group.Owners.Count == 0)
             return null;
         var waits = TellsFacts(view.ReportOf(group.Owners[0])!);
-        return new(new(key, told, SignalValue.Bad, LastHeld(view, key), now), waits ? now + Patience : now);
+        var from = told == SignalValue.Good ? LastHeld(view, key) : null;
+        return new(new(key, told, SignalValue.Bad, from, now), waits ? now + Patience : now);
     }
 
     private sealed record Difference(PortalFact Fact, DateTimeOffset DueAt);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Outages;
@@ -13,6 +14,8 @@ internal sealed record ComparedMove(Tenure Tenure, FailoverStory? Record, IReadO
 
     /// <value>From the last answer to the next.</value>
     public double ClientMs => Gaps.Sum(gap => gap.ToMs - gap.FromMs);
+
+    public string Name => $"{Tenure.Group} at event {Tenure.Next}";
 
     public bool IsUnknown => Record is { DowntimeMs: null };
 
@@ -46,7 +49,7 @@ internal sealed record ComparedMove(Tenure Tenure, FailoverStory? Record, IReadO
     }
 
     public override string ToString() =>
-        $"{Tenure.Group} at event {Tenure.Next}: {Record?.Cause} {LowMs:0} to {HighMs:0} ms, client {ClientMs:0} ms; "
+        $"{Name}: {Record?.Cause} {LowMs:0} to {HighMs:0} ms, client {ClientMs:0} ms; "
         + string.Join(' ', Gaps);
 
     /// <summary>Each gap that reaches into the outage counts with its whole length, however much earlier it began.</summary>
@@ -57,7 +60,16 @@ internal sealed record ComparedMove(Tenure Tenure, FailoverStory? Record, IReadO
         var outages = record.Topology.Groups.Where(group => group.Name == arrival?.Story.Group).SelectMany(record.Of);
         if (outages.FirstOrDefault(one => one.Facts.Contains(arrival!.Fact)) is not { } outage)
             return (startingMs, startedMs);
-        var fromMs = (outage.From - DateTimeOffset.UnixEpoch).TotalMilliseconds;
-        return (Math.Min(fromMs, startingMs), Math.Max(startedMs, fromMs + (outage.Downtime.Ms ?? 0) - 20));
+        var placedMs = (outage.From - DateTimeOffset.UnixEpoch).TotalMilliseconds;
+        var fromMs = outage.Facts.SelectMany(TrueTimes).MinBy(ms => Math.Abs(ms - placedMs));
+        var toMs = outage.Facts.Where(fact => fact.IsArrival).SelectMany(TrueTimes).Max();
+        return (Math.Min(fromMs, startingMs), Math.Max(startedMs, toMs));
+    }
+
+    /// <summary>The record dates an outage by the portal's clock, which is some milliseconds off the simulation's.</summary>
+    private static IEnumerable<double> TrueTimes(Fact fact)
+    {
+        var toldAt = long.Parse(fact.Said(FactEvent.Clock)!.Split('@')[1], CultureInfo.InvariantCulture);
+        return new[] { fact.From ?? fact.To, fact.To }.Select(reading => (fact.Order + reading.Us - toldAt) / 1_000.0);
     }
 }

@@ -22,6 +22,14 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
     private static readonly int Seeds =
         25 * int.Parse(Environment.GetEnvironmentVariable("PORTAL_CASES") ?? "1", CultureInfo.InvariantCulture);
 
+    /// <summary>The starts at which the record and this client differ for a known reason. Each must still differ.</summary>
+    private static readonly Dictionary<string, string> KnownDifferences = new(StringComparer.Ordinal)
+    {
+        ["seed 8: vip1 at event 198"] = "A revision has given the address to another group, whose answers the client counts.",
+        ["a-former-address-is-in-use.txt: web at event 126"] = "The client has ceased to ask for the VIP that a revision replaced.",
+        ["seed 23: vip1 at event 932"] = "A route is lost, and a second fault ends the group before the route's check (docs/served.md).",
+    };
+
     [Fact]
     public void One_cut_link_is_no_failover()
     {
@@ -99,7 +107,8 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
         {
             var moves = ComparedMove.Of(history).ToList();
             all.AddRange(moves);
-            wrong.AddRange(moves.Where(move => !move.IsTrue).Select(move => $"{name}: {move}"));
+            var surprising = moves.Where(move => move.IsTrue == KnownDifferences.ContainsKey($"{name}: {move.Name}"));
+            wrong.AddRange(surprising.Select(move => $"{name}: {move}"));
             wrong.AddRange(history.Tenures.SelectMany(tenure => FalseAlarms.Of(tenure, history.Events), (_, alarm) => $"{name}: {alarm}"));
         }
 

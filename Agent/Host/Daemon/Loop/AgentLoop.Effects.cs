@@ -45,7 +45,11 @@ public sealed partial class AgentLoop : IEffectHandler
 
     void IEffectHandler.Handle(PersistState effect) => _parts.Persist(effect.State, () => Post(effect.State));
 
-    void IEffectHandler.Handle(EmitEvent effect) => _parts.Events.Emit(effect.Kind, effect.Severity, effect.Data);
+    void IEffectHandler.Handle(EmitEvent effect)
+    {
+        _holds.Hear(effect);
+        _parts.Events.Emit(effect.Kind, effect.Severity, effect.Data);
+    }
 
     // A saturated serial line always owes a newer heartbeat, so the wait for the last one has a limit.
     void IEffectHandler.Handle(HandoverDone effect) =>

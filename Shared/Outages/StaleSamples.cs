@@ -1,0 +1,53 @@
+namespace ClusterPortal.Shared.Outages;
+
+/// <summary>A peer, or an agent's next process, tells what it knew last. What the holder has told at the time counts more.</summary>
+internal static class StaleSamples
+{
+    /// <param name="samples">Oldest first.</param>
+    public static List<SignalSample> Remove(List<SignalSample> samples)
+    {
+        var ofNodes = samples.Where(sample => sample.Key.Signal == Signal.Holds).GroupBy(sample => sample.Key);
+        var stale = ofNodes.SelectMany(ofNode => Overtaken(ofNode).Concat(Contradicted(ofNode)))
+            .ToHashSet(ReferenceEqualityComparer.Instance);
+        return stale.Count == 0 ? samples : samples.FindAll(sample => !stale.Contains(sample));
+    }
+
+    private static bool IsOwn(SignalSample sample) => sample.Change.Fact.Source?.Node == sample.Key.Node;
+
+    /// <summary>The beginnings of the node's own brackets that contain the end of another of its changes.</summary>
+    private static IEnumerable<SignalSample> Overtaken(IEnumerable<SignalSample> ofNode)
+    {
+        List<SignalSample> open = [];
+        foreach (var sample in ofNode.Where(IsOwn))
+        {
+            if (sample is { IsLast: true, Value: SignalValue.Good })
+                open.Add(sample);
+            if (sample.IsLast)
+                continue;
+            foreach (var overtaken in open.Where(one => one.Change.Bracket.To.Place > sample.At.Place))
+                yield return overtaken;
+            open.Clear();
+        }
+    }
+
+    /// <summary>Others' word that the node served, between two samples of its own by which it did not.</summary>
+    private static IEnumerable<SignalSample> Contradicted(IEnumerable<SignalSample> ofNode)
+    {
+        var wasAbsent = false;
+        List<SignalSample> witnessed = [];
+        foreach (var sample in ofNode)
+        {
+            if (!IsOwn(sample))
+            {
+                witnessed.Add(sample);
+                continue;
+            }
+
+            var isAbsent = sample.Value == SignalValue.Bad;
+            foreach (var contradicted in witnessed.Where(one => wasAbsent && isAbsent && one.Value == SignalValue.Good))
+                yield return contradicted;
+            witnessed.Clear();
+            wasAbsent = isAbsent;
+        }
+    }
+}
