@@ -120,8 +120,11 @@ public sealed partial class AlertSender(
     {
         var head = live.Find(delivery.ClusterId)?.Head;
         if (audience.Of(head?.Topology).FirstOrDefault(r => r.Key == delivery.RecipientKey) is not { } to)
-            // or not yet here
-            return ("the recipient is no longer in the topology", delivery.Attempts == 1 ? TimeSpan.FromSeconds(2) : null);
+        {
+            // A recipient that another portal has just added may not be known here yet, so there is a second attempt.
+            return ("the recipient has been removed", delivery.Attempts == 1 ? TimeSpan.FromSeconds(2) : null);
+        }
+
         try
         {
             var alert = new Alert(head!.Name, delivery.At, delivery.Lines) { Notices = delivery.ReadNotices() };

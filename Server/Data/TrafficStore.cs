@@ -73,21 +73,22 @@ public sealed class TrafficStore(NpgsqlDataSource source)
         }
     }
 
-    /// <summary>When and where a group started up to a time, newest first.</summary>
-    public async Task<IReadOnlyList<(DateTimeOffset At, string Node)>> StartsAsync(
+    /// <summary>The starts of a group up to a time, and the orders for it, newest first.</summary>
+    public async Task<IReadOnlyList<GroupStep>> StepsAsync(
         Guid cluster, string group, DateTimeOffset to, int limit, CancellationToken cancellationToken)
     {
         await using var command = source.Command(
             """
-            SELECT at, node FROM events WHERE cluster_id = $1 AND kind = $2 AND data->>'group' = $3 AND at <= $4
+            SELECT at, node, kind, coalesce(data->>'cause', '') FROM events
+            WHERE cluster_id = $1 AND kind = ANY($2) AND data->>'group' = $3 AND at <= $4
             ORDER BY "order" DESC, id DESC LIMIT $5
             """,
-            cluster, EventKind.GroupStarted, group, to, limit);
+            cluster, (string[])[EventKind.GroupStarted, EventKind.OrderGiven], group, to, limit);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-        var starts = new List<(DateTimeOffset, string)>();
+        var steps = new List<GroupStep>();
         while (await reader.ReadAsync(cancellationToken))
-            starts.Add((new(reader.GetDateTime(0), TimeSpan.Zero), reader.GetString(1)));
-        return starts;
+            steps.Add(new(new(reader.GetDateTime(0), TimeSpan.Zero), reader.GetString(1), reader.GetString(2), reader.GetString(3)));
+        return steps;
     }
 
     private ValueTask<List<TrafficRow>> InRangeAsync(

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live.Traffic;
@@ -9,6 +10,9 @@ namespace ClusterPortal.Server.Live.Traffic;
 public sealed class TrafficMarks(TrafficStore store, RevisionStore revisions)
 {
     private const int Most = 200;
+
+    /// <summary>The orders to stop and to start, and the start.</summary>
+    private const int StepsOfMove = 3;
 
     /// <summary>The group that the service names, or else the one that holds its address.</summary>
     internal static Group? GroupOf(ClusterTopology topology, VirtualService service) => topology.Groups.FirstOrDefault(g =>
@@ -23,14 +27,28 @@ public sealed class TrafficMarks(TrafficStore store, RevisionStore revisions)
             .Select(r => new TrafficMark(r.At, TrafficMark.Revision, r.Number.ToString(CultureInfo.InvariantCulture))).ToList();
         if (GroupOf(cluster.Topology, service) is { } group)
         {
-            var starts = await store.StartsAsync(cluster.Id, group.Name, range.To, Most, cancellationToken);
-            foreach (var (i, (at, node)) in starts.Index())
-            {
-                var moved = !group.OnEveryMember && i + 1 < starts.Count && starts[i + 1].Node != node;
-                marks.Add(new(at, moved ? TrafficMark.Failover : TrafficMark.Start, node));
-            }
+            var steps = await store.StepsAsync(cluster.Id, group.Name, range.To, Most * StepsOfMove, cancellationToken);
+            marks.AddRange(Starts(group, steps.Reverse()).TakeLast(Most));
         }
 
         return [.. marks.Where(m => m.At >= range.From && m.At <= range.To).OrderBy(m => m.At)];
+    }
+
+    /// <summary>A start on another node is a failover, unless its order shows that it was planned.</summary>
+    private static IEnumerable<TrafficMark> Starts(Group group, IEnumerable<GroupStep> oldestFirst)
+    {
+        string? owner = null;
+        var isPlanned = false;
+        foreach (var step in oldestFirst)
+        {
+            if (step.Cause.Length > 0)
+                isPlanned = !MoveView.IsFault(step.Cause);
+            if (step.Kind != EventKind.GroupStarted)
+                continue;
+            var hasMoved = !group.OnEveryMember && owner is not null && owner != step.Node;
+            yield return new(step.At, hasMoved && !isPlanned ? TrafficMark.Failover : TrafficMark.Start, step.Node);
+            owner = step.Node;
+            isPlanned = false;
+        }
     }
 }

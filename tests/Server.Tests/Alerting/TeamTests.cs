@@ -83,6 +83,22 @@ public sealed class TeamTests(HastyPortal hasty) : IClassFixture<HastyPortal>, I
     }
 
     [Fact]
+    public async Task A_message_for_a_removed_default_recipient_does_not_blame_the_topology()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        await using var admin = new DashboardUser(Portal, Roles.Admin);
+        receiver.Answer = (503, "");
+        await CreateAsync(_name);
+        Assert.True((await admin.Pages.AddDefaultRecipient(receiver.Url)).Ok);
+        await admin.Pages.TestAlerts(_name);
+        await Wait.UntilAsync(() => Task.FromResult(!receiver.Requests.IsEmpty), "the first attempt is made");
+
+        Assert.True((await admin.Pages.RemoveDefaultRecipient(0, (await admin.Pages.ReadAlertDefaults()).Version)).Ok);
+
+        await Portal.UntilAsync(_name, status => status.Alerts.Deliveries.Any(one => one.Error == "the recipient has been removed"));
+    }
+
+    [Fact]
     public async Task Only_an_admin_of_all_clusters_changes_the_defaults_and_a_second_portal_follows()
     {
         await using var local = new DashboardUser(Portal, Roles.Admin, [_name]);

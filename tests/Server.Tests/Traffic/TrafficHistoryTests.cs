@@ -90,6 +90,25 @@ public sealed class TrafficHistoryTests(PortalFixture portal)
     }
 
     [Theory]
+    [InlineData(OrderCause.Failback, "start lb2")]
+    [InlineData(OrderCause.Move, "start lb2")]
+    [InlineData(OrderCause.NodeLost, "failover lb2")]
+    public async Task A_planned_move_is_not_marked_as_a_failover(string cause, string mark)
+    {
+        await CreateAsync();
+        await using var first = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
+        await using var second = await TestAgent.ConnectAsync(portal, _cluster, "lb2");
+        await first.EventsAsync(TestAgent.Event(1, EventKind.GroupStarted, 1, ("group", "vip")));
+        await first.EventsAsync(TestAgent.Event(2, EventKind.OrderGiven, 2, ("group", "vip"), ("target", "lb2"), ("cause", cause)));
+        await second.EventsAsync(TestAgent.Event(1, EventKind.GroupStarted, 3, ("group", "vip")));
+        await first.EventsAsync(TestAgent.Event(3, EventKind.GroupStarted, 4, ("group", "vip")));
+
+        var history = await ReadAsync("");
+
+        Assert.Equal(["revision 1", "start lb1", mark, "failover lb1"], history.Marks.Select(m => $"{m.Kind} {m.Label}"));
+    }
+
+    [Theory]
     [InlineData("?hours=0", HttpStatusCode.BadRequest)]
     [InlineData("?hours=169", HttpStatusCode.BadRequest)]
     [InlineData("?realServer=192.0.2.99:80", HttpStatusCode.NotFound)]
