@@ -29,11 +29,23 @@ public sealed class ImportDraft
 
     public bool Ready => Files.Count > 0 && Name.Trim().Length > 0;
 
-    /// <summary>A file of the same name takes the place of the earlier one.</summary>
+    /// <summary>Each node has a file of the same name, so another one is kept too, as <c>keepalived-2.conf</c>, unless it is equal.</summary>
     public void Add(string name, byte[] content)
     {
-        Remove(name);
-        _files.Add(new ImportFile(name, content));
+        var extension = Path.GetExtension(name);
+        var place = Numbered(name[..^extension.Length]).Select(stem => stem + extension)
+            .First(one => !_files.Exists(file => file.Name == one && !file.Content.AsSpan().SequenceEqual(content)));
+        Remove(place);
+        _files.Add(new ImportFile(place, content));
+    }
+
+    /// <summary>Moves the paths of one folder to a folder that is not in use, so that no node includes another node's fragments.</summary>
+    public IReadOnlyList<string> InOwnFolder(IReadOnlyList<string> paths)
+    {
+        if (paths is not [var first, ..] || first.Split('/') is not [var folder, _, ..])
+            return paths;
+        var free = Numbered(folder).First(one => !_files.Exists(file => file.Name.StartsWith(one + "/", StringComparison.Ordinal)));
+        return [.. paths.Select(path => $"{free}/{path.Split('/', 2)[^1]}")];
     }
 
     /// <summary>Whether the limit on all files together leaves room for that many more bytes.</summary>
@@ -69,6 +81,8 @@ public sealed class ImportDraft
         AcceptSplitRisk = AcceptSplitRisk,
         Voters = [.. Voters.Where(v => v.Votes && v.Name.Trim().Length > 0).Select(v => new ImportVoter(v.Name.Trim(), v.Address))],
     };
+
+    private IEnumerable<string> Numbered(string name) => Enumerable.Range(2, _files.Count).Select(i => $"{name}-{i}").Prepend(name);
 
     /// <summary>
     /// A new proposal votes, because three voters have a majority. One that returns does not: the proposals depend on the voters, and

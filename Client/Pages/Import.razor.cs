@@ -73,7 +73,8 @@ public sealed partial class Import
         }
 
         // Blazor knows only a file's name, and includes are found by its path in the folder.
-        var paths = _folder ? await Script.InvokeAsync<string[]?>("clusterPortal.paths", _chooser!.Element) : null;
+        var chosen = _folder ? await Script.InvokeAsync<string[]?>("clusterPortal.paths", _chooser!.Element) : null;
+        var paths = _draft.InOwnFolder(chosen ?? []);
         foreach (var (i, file) in change.GetMultipleFiles(ImportDraft.MaxFiles).Index())
         {
             if (file.Size > ImportDraft.MaxBytes || !_draft.HasRoom(file.Size))
@@ -87,7 +88,7 @@ public sealed partial class Import
                 await using var stream = file.OpenReadStream(ImportDraft.MaxBytes);
                 using var content = new MemoryStream();
                 await stream.CopyToAsync(content);
-                _draft.Add(paths?.ElementAtOrDefault(i) ?? file.Name, content.ToArray());
+                _draft.Add(paths.ElementAtOrDefault(i) ?? file.Name, content.ToArray());
             }
             catch (Exception e) when (e is IOException or JSException) // moved or deleted since it was chosen
             {

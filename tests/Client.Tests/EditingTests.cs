@@ -109,15 +109,6 @@ public sealed class EditingTests
         Assert.Equal("lvs", draft.Request().Name);
     }
 
-    [Fact]
-    public void A_file_of_the_same_name_takes_the_earlier_ones_place()
-    {
-        var draft = new ImportDraft();
-        draft.Add("ha.cf", [1]);
-        draft.Add("ha.cf", [2]);
-        Assert.Equal([2], Assert.Single(draft.Files).Content);
-    }
-
     [Theory]
     [InlineData("", null, "")]
     [InlineData("import", null, "import")]
