@@ -216,7 +216,8 @@ public interface IPortal
 
     Task<IReadOnlyList<EnrollmentTokenInfo>> EnrollmentTokens(CancellationToken cancellationToken = default);
 
-    Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(string cluster, string? node, int minutes, CancellationToken cancellationToken = default);
+    Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(
+        string cluster, string? node, int minutes, bool isProbe = false, CancellationToken cancellationToken = default);
 
     Task<IReadOnlyList<AuditEntry>> Audit(int limit, CancellationToken cancellationToken = default);
 }

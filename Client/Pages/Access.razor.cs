@@ -26,6 +26,7 @@ public sealed partial class Access
     private bool _busy;
     private string _cluster = "";
     private string _node = "";
+    private string _kind = "";
     private string _userName = "";
     private string _userRole = Roles.Viewer;
     private string _userClusters = "";
@@ -39,8 +40,14 @@ public sealed partial class Access
     [SupplyParameterFromQuery]
     public string? Cluster { get; set; }
 
+    /// <summary>What is to be enrolled, at first.</summary>
+    [SupplyParameterFromQuery]
+    public string? Kind { get; set; }
+
     [Inject]
     private IPortal Portal { get; set; } = null!;
+
+    private bool IsProbe => _kind == ProbeCommand.Kind;
 
     /// <summary>The user who already has the name in the form for new users.</summary>
     private UserInfo? Existing => _users.FirstOrDefault(u => string.Equals(u.Name, _userName.Trim(), StringComparison.OrdinalIgnoreCase));
@@ -51,6 +58,7 @@ public sealed partial class Access
         (_admin, _enrols) = (rights.Everywhere == Roles.Admin, rights.Highest.Role == Roles.Admin);
         _clusters = [.. Portal.WatchClusters().Now.Where(c => rights.Allows(c.Cluster.Name, Roles.Admin))];
         _cluster = Cluster ?? (_clusters is [var first, ..] ? first.Cluster.Name : "");
+        _kind = Kind == ProbeCommand.Kind ? Kind : "";
         await LoadAsync();
     }
 
@@ -64,9 +72,13 @@ public sealed partial class Access
         _users = await Portal.Users();
     }
 
+    private string FirstVipOf(string name) =>
+        _clusters.Where(one => one.Cluster.Name == name).SelectMany(one => one.Addresses, (_, vip) => vip.Address).FirstOrDefault("VIP");
+
     private Task EnrolAsync() => Do(async () =>
     {
-        var answer = await Portal.CreateEnrollmentToken(_cluster, _node.Trim().Length == 0 ? null : _node.Trim(), EnrolPanel.Minutes);
+        var node = string.IsNullOrWhiteSpace(_node) ? null : _node.Trim();
+        var answer = await Portal.CreateEnrollmentToken(_cluster, node, EnrolPanel.Minutes, IsProbe);
         _enrolment = answer.Value;
         return answer.Error;
     });

@@ -28,7 +28,10 @@ public sealed partial class WhatIf
         }
     }
 
-    private List<string> Found => _wanted.Length == 0 ? Servers : Servers.FindAll(s => s.Contains(_wanted, StringComparison.OrdinalIgnoreCase));
+    private List<string> Found => _wanted.Length == 0 ? Servers : Servers.FindAll(IsWanted);
+
+    private bool IsWanted(string server) => server.Contains(_wanted, StringComparison.OrdinalIgnoreCase)
+        || ServerNames.AddTo(server).Contains(_wanted, StringComparison.OrdinalIgnoreCase);
 
     protected override async Task OnClusterAsync()
     {

@@ -124,9 +124,14 @@ public sealed partial class Portal(
     public Task<Answer<bool>> Demonstrate(string cluster, string verb, string node, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, actor => demonstration.DoAsync(actor, cluster, verb, node, cancellationToken));
 
-    public Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(string cluster, string? node, int minutes, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, async actor => nodeCommand.AddTo(
-            await enrolment.CreateTokenAsync(actor, cluster, node, AgentKinds.Agent, minutes, cancellationToken), navigation.BaseUri));
+    public Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(
+        string cluster, string? node, int minutes, bool isProbe = false, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, async actor =>
+        {
+            var kind = isProbe ? AgentKinds.Probe : AgentKinds.Agent;
+            var created = await enrolment.CreateTokenAsync(actor, cluster, node, kind, minutes, cancellationToken);
+            return nodeCommand.AddTo(created, navigation.BaseUri);
+        });
 
     /// <summary>A document whose shape has been checked, as the next revision of that cluster.</summary>
     private ClusterTopology ReadEdited(string cluster, string document)

@@ -262,9 +262,9 @@ public static class ProblemCode
 
     /// <summary>
     /// Its director has no real server that takes connections, or lacks the service. A fallback does not count, unless no real server is
-    /// declared. This is a warning if no director resource holds the service.
+    /// declared. This is a warning if no director resource holds the service, and info for 3 s while a director adds it.
     /// </summary>
-    /// <manual severity="critical, warning" subject="service" details="load-balancing.md#health-checks"/>
+    /// <manual severity="critical, warning, info" subject="service" details="load-balancing.md#health-checks"/>
     public const string ServiceDead = "service-dead";
 
     /// <summary>

@@ -135,7 +135,7 @@ internal static class ProblemRemedies
     public static Sentence FixCondition(string nodes) => $"Fix the failing condition on {nodes}. The cluster then uses the node again.";
 
     public static Sentence InstallAgent(string node) =>
-        $"Create the install command on the Status page or with \"{NodeCommand(node)}\", and run it on {node} as root.";
+        $"Create the install command in the dashboard or with \"{NodeCommand(node)}\", and run it on {node} as root.";
 
     public static Sentence InstallAgents(string first) => $"{InstallAgent(first)} Do the same for the other nodes.";
 

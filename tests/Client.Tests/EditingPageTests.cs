@@ -76,8 +76,10 @@ public sealed class EditingPageTests : Circuit
         page.Find(".reason input").Input("why");
         Portal.Refusal = new PortalError("precondition-failed", "");
         Portal.Document = new TopologyDocument(CanonicalJson.WriteIndented(start with { Safety = Safety.Fast }), "\"13\"", 13);
+        Portal.LaterRevisions.Add(new(13, Samples.Now, "bob", "faster", new string('c', 64), 1));
         page.Find(".actions.end button.primary").Click();
         var conflict = page.Find(".conflict");
+        Assert.Matches("(?s)Revision 13 by bob.*faster", conflict.TextContent);
         Assert.Contains("Revision 13 was saved while you were editing", conflict.TextContent);
         Assert.Equal(["/safety", "/description"], page.FindAll(".conflict th[title]").Select(c => c.GetAttribute("title")));
         Portal.Refusal = null;

@@ -56,7 +56,7 @@ public sealed class GroupResourceTests : Circuit
 
         Assert.Equal([resources[0].Name, "lvs-master", "started", "–", "–"], rows[0][..5]);
         Assert.Equal(["apache", "lvs-master", "started", "active (running)"], rows[1][..4]);
-        Assert.StartsWith("lvs-backup", rows[1][4], StringComparison.Ordinal);
+        Assert.StartsWith("lvs-backup ", rows[1][4], StringComparison.Ordinal);
         Assert.EndsWith(failure.Detail, rows[1][4], StringComparison.Ordinal);
         Assert.Equal(["spare", "–", "stopped", "–", "–"], rows[2][..5]);
     }

@@ -4,6 +4,7 @@ using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Tests;
 
@@ -120,12 +121,33 @@ public sealed class IncidentsPageTests : Circuit
     {
         Portal.MoreIncidents.Add(Gap(5_000) with { Change = new(Samples.Now, "ada", 12, null, null) });
         var page = Open();
-        Press(page, "Undo this change…");
+        page.FindAll("#incidents tbody button").First(button => button.TextContent.Trim() == "Undo this change…").Click();
         page.Find("dialog button.primary").Click();
         Assert.StartsWith("stage rollback web-pair 11 ", Assert.Single(Portal.Calls), StringComparison.Ordinal);
 
         Portal.User = new("viewer", Roles.Viewer);
         Assert.Empty(Open().FindAll("#incidents tbody button"));
+    }
+
+    [Fact]
+    public void The_undo_of_a_weight_keeps_a_service_that_was_added_later()
+    {
+        var start = Samples.Topology();
+        var http = start.VirtualServices[0];
+        var heavier = http with { RealServers = [http.RealServers[0] with { Weight = 5 }, .. http.RealServers.Skip(1)] };
+        var api = http with { Name = "api", Port = 81 };
+        Portal.Earlier[11] = start;
+        Portal.Earlier[12] = start with { VirtualServices = [heavier] };
+        Portal.Document = new(CanonicalJson.WriteIndented(start with { VirtualServices = [heavier, api] }), "\"13\"", 13);
+        Portal.Status = Portal.Status with { Cluster = Portal.Status.Cluster with { Revision = 13 } };
+        Portal.MoreIncidents.Add(Gap(5_000) with { Change = new(Samples.Now, "ada", 12, null, null) });
+        var page = Open();
+
+        page.FindAll("#incidents tbody button")[0].Click();
+        page.Find("dialog button.primary").Click();
+
+        var expected = CanonicalJson.WriteIndented(start with { VirtualServices = [http, api] });
+        Assert.Equal($"apply web-pair \"13\" Undo revision 12 {expected}", Portal.Calls[^1]);
     }
 
     [Fact]
@@ -186,8 +208,22 @@ public sealed class IncidentsPageTests : Circuit
         var page = Open();
         Press(page, "计划内");
         Assert.Contains(",5,False,True,\"回切\",", Assert.Single(Export(page, "#incidents").Skip(1)), StringComparison.Ordinal);
-        Assert.Equal("\"service\",\"http\",2026-11-20T00:00:00.000+00:00,2026-11-21T00:00:00.000+00:00,86397900,2100,0,99.997",
+        Assert.Equal("\"service\",\"http\",2026-11-20T00:00:00.000+00:00,2026-11-21T00:00:00.000+00:00,86397900,2100,0,99.997"
+            + ",2026-11-20 00:00:00,2026-11-21 00:00:00",
             Export(page, "#availability")[^2]);
+    }
+
+    [Fact]
+    public void A_spreadsheet_gets_the_times_on_the_readers_clock_without_an_offset()
+    {
+        var zone = DisplayZone.Of("Asia/Shanghai", offsetMinutes: 480);
+        var open = Gap(2_000) with { EndedAt = null };
+
+        var lines = HistoryExport.Incidents([Gap(2_000), open], new TextBook<Strings>(), zone).Split("\r\n");
+
+        Assert.EndsWith("\"started_local\",\"ended_local\"", lines[0], StringComparison.Ordinal);
+        Assert.Matches(@"^2026-11-21T22:03:46.000\+08:00,.*,2026-11-21 22:03:46,2026-11-21 22:03:48$", lines[1]);
+        Assert.EndsWith(",2026-11-21 22:03:46,", lines[2], StringComparison.Ordinal);
     }
 
     [Theory]

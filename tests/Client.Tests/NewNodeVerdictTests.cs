@@ -13,7 +13,7 @@ public sealed class NewNodeVerdictTests : Circuit
     {
         var banner = Banner(Cluster(members: 3, nodes: 4, needed: 3, total: 4));
         Assert.Equal("A node has no agent yet", banner.Find("strong").TextContent);
-        Assert.Contains("No agent is enrolled on web2. Create the install command on the Status page",
+        Assert.Contains("No agent is enrolled on web2. Create its install command, and run it",
             banner.Markup, StringComparison.Ordinal);
         Assert.Equal("clusters/web-pair/map#problems", banner.Find("a").GetAttribute("href"));
         Assert.DoesNotContain("previous", banner.Markup, StringComparison.Ordinal);

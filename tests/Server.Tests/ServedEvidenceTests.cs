@@ -95,8 +95,9 @@ public sealed class ServedEvidenceTests
     public void A_director_whose_way_to_the_clients_differs_is_a_problem_also_as_a_standby()
     {
         var office = Default with { Network = "10.0.0.0/8" };
-        Assert.Equal("lb2 has no route to 0.0.0.0/0, unlike lb1. It cannot answer clients there.", Problem([Default], []));
-        Assert.StartsWith("lb1 has no route", Problem([], [Default]), StringComparison.Ordinal);
+        Assert.Equal("lb2 has no default route, unlike lb1. It cannot answer clients in other networks.", Problem([Default], []));
+        Assert.StartsWith("lb1 has no default route", Problem([], [Default]), StringComparison.Ordinal);
+        Assert.Equal("lb2 has no route to 10.0.0.0/8, unlike lb1. It cannot answer clients there.", Problem([office], []));
         Assert.Equal("lb2 routes 0.0.0.0/0 via 192.0.2.9, but lb1 via 192.0.2.1.",
             Problem([Default], [Default with { Gateway = "192.0.2.9" }]));
         Assert.NotNull(Problem([Default, office], [Default, new(office.Network, null) { Blocks = true }]));

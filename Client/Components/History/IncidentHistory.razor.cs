@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Client.Components.Editing;
+using ClusterPortal.Client.Model.Editing.Forms;
 using ClusterPortal.Client.Model.History;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
@@ -107,6 +108,17 @@ public sealed partial class IncidentHistory
     {
         var revisions = await Page.Portal.Revisions(Page.Cluster);
         var earlier = revisions.Select(one => one.Number).Where(number => number < revision);
-        await _rollback!.ShowAsync(earlier.DefaultIfEmpty(revision - 1).Max());
+        var predecessor = earlier.DefaultIfEmpty(revision - 1).Max();
+        if (revision == Page.Status!.Cluster.Revision)
+            await _rollback!.ShowAsync(predecessor);
+        else
+            await UndoAloneAsync(revision, predecessor);
+    }
+
+    private async Task UndoAloneAsync(long revision, long predecessor)
+    {
+        var undone = await Page.Portal.Revision(Page.Cluster, revision);
+        var before = await Page.Portal.Revision(Page.Cluster, predecessor);
+        await Page.Parts!.OpenAsync(_ => undone is null || before is null ? new GoneForm(L) : new UndoForm(L, revision, undone, before));
     }
 }

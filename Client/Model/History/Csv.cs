@@ -15,6 +15,7 @@ public static class Csv
     private const string FormulaStarts = "=+-@＝＋－＠";
 
     /// <param name="rows">Each cell is text, a number, a time, or null for an empty one.</param>
+    /// <remarks>A spreadsheet takes a time with an offset for text, and reads only one without as a date.</remarks>
     public static string Write(IEnumerable<IEnumerable<object?>> rows) =>
         ByteOrderMark + string.Concat(rows.Select(row => string.Join(',', row.Select(Cell)) + "\r\n"));
 
@@ -22,6 +23,7 @@ public static class Csv
     {
         string text => '"' + AsText(text).Replace("\"", "\"\"", StringComparison.Ordinal) + '"',
         DateTimeOffset time => time.ToString("yyyy-MM-dd'T'HH:mm:ss.fffzzz", CultureInfo.InvariantCulture),
+        DateTime onClock => onClock.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture),
         _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
     };
 

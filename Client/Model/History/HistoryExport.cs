@@ -12,11 +12,11 @@ public static class HistoryExport
     private static readonly string[] IncidentColumns =
     [
         "started", "ended", "downtime_ms", "measured", "planned", "cause", "description", "groups", "services", "preceding_change",
-        "downtime_bound",
+        "downtime_bound", "started_local", "ended_local",
     ];
 
     private static readonly string[] AvailabilityColumns =
-        ["kind", "name", "from", "to", "served_ms", "outage_ms", "unverified_ms", "percent"];
+        ["kind", "name", "from", "to", "served_ms", "outage_ms", "unverified_ms", "percent", "from_local", "to_local"];
 
     public static string Incidents(IEnumerable<Incident> incidents, IStringLocalizer words, DisplayZone zone)
     {
@@ -25,6 +25,7 @@ public static class HistoryExport
             zone.Local(one.StartedAt), one.EndedAt is { } end ? zone.Local(end) : null, one.DowntimeMs, one.Measured, one.Planned,
             words.CauseName(one.Cause), Phrasebook.Tell(one.Cause.Message),
             string.Join(' ', one.Groups), string.Join(' ', one.Services), words.After(one.Change), one.DowntimeBound,
+            OnClock(one.StartedAt, zone), OnClock(one.EndedAt, zone),
         });
         return Csv.Write([IncidentColumns, .. rows.Take(MostRows)]);
     }
@@ -37,7 +38,10 @@ public static class HistoryExport
         {
             row.Kind == SubjectKind.Group ? "group" : "service", row.Name, zone.Local(period.From), zone.Local(period.To),
             time.ServedMs, time.OutageMs, time.UnverifiedMs, AvailabilityRow.PercentOf(time),
+            OnClock(period.From, zone), OnClock(period.To, zone),
         }));
         return Csv.Write([AvailabilityColumns, .. rows.Take(MostRows)]);
     }
+
+    private static DateTime? OnClock(DateTimeOffset? time, DisplayZone zone) => time is { } known ? zone.Local(known).DateTime : null;
 }

@@ -18,6 +18,10 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
     /// <summary>A clone without a VIP is drawn as its copies, behind the nodes.</summary>
     public static bool IsEntry(GroupView group) => !group.Declared.OnEveryMember || HasVip(group);
 
+    /// <summary>What the node's box says. The other pages use the same words.</summary>
+    public static BoxState StateOf(ClusterStatus status, NodeStatus node, DateTimeOffset now) =>
+        new NodeBoxes(status, now, services: []).Node(node).State;
+
     public Phrase Heading()
     {
         if (_view.Quorum is not { } quorum)

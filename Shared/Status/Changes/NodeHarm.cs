@@ -44,9 +44,15 @@ internal sealed class NodeHarm(HarmBaseline before, HarmScope scope, ClusterView
             || view.Status.Topology.Nodes.Any(node => node.Name == report.Node && (node.Standby || node.Maintenance))) // it starts no copy
         select condition.State == ConditionState.Pending
             ? new HarmFinding(FindingKind.Pending, $"{condition.Name} has no result on {report.Node} yet")
-            : new HarmFinding(isScore ? _activity.KindOfFault(condition.Group) : FindingKind.Certain,
-                $"{report.Node} can no longer run {condition.Group}, because {condition.Name} fails "
-                + $"({Sentence.Reported(condition.Detail)})");
+            : new HarmFinding(isScore ? _activity.KindOfFault(condition.Group) : FindingKind.Certain, Unfit(report.Node, condition));
+
+    private static Sentence Unfit(string node, ConditionReport condition)
+    {
+        var detail = Sentence.Reported(condition.Detail);
+        if (condition.Kind == ConditionReport.ServedKind)
+            return $"{condition.Group} was not served on {node} ({detail})";
+        return $"{node} can no longer run {condition.Group}, because {condition.Name} fails ({detail})";
+    }
 
     private IEnumerable<HarmFinding> Services(NodeReport report) =>
         from service in ServiceHealth.Doubtful(report, view.Status.Topology.VirtualServices, scope.Altered.Services)

@@ -9,7 +9,7 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// </summary>
 internal static class Handovers
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan Longest = TimeSpan.FromSeconds(3);
 
     /// <summary>A group whose programs stop or start is really down. A warning opens an alert too, if it lasts.</summary>
     public static Finding OfGap(ClusterView view, GroupView group, Finding down) =>
@@ -49,7 +49,7 @@ internal static class Handovers
     {
         Severity: < ProblemSeverity.Critical,
         Code: ProblemCode.GroupDown or ProblemCode.AddressNowhere or ProblemCode.AddressTwice or ProblemCode.NoCoordinator,
-    };
+    } or { Severity: ProblemSeverity.Info, Code: ProblemCode.ServiceDead };
 
     private static Finding Passing(Finding finding, GroupView group) =>
         finding with { Message = $"Group {group.Name} is being started or moved.", Remedy = ProblemRemedies.Wait };
@@ -79,6 +79,6 @@ internal static class Handovers
         && own.ViewTerm == lead.ViewTerm && own.ViewMembers.SequenceEqual(lead.ViewMembers, StringComparer.Ordinal);
 
     /// <summary>What has been critical stays so until it ends.</summary>
-    private static bool IsYoung(ClusterView view, Finding finding) => !(view.Status.Problems ?? []).Any(known =>
+    public static bool IsYoung(ClusterView view, Finding finding) => !(view.Status.Problems ?? []).Any(known =>
         known.Key == finding.Key && (known.Severity == ProblemSeverity.Critical || view.Status.At - known.Since > Longest));
 }

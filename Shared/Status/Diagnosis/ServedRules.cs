@@ -51,12 +51,21 @@ internal static class ServedRules
             Nodes = [report.Node],
         };
 
-    private static Sentence? Difference(ClusterView view, GroupView group, string node) =>
-        RouteComparison.Lacking(view, group, node) is var (peer, route)
-            ? (Sentence)$"{node} has no route to {route.Network}, unlike {peer}. It cannot answer clients there."
-        : RouteComparison.Deviating(view, group, node) is var (owner, its, gateway)
-            ? (Sentence)$"{node} routes {its.Network} via {gateway}, but {owner} via {its.Gateway}."
-        : null;
+    private static Sentence? Difference(ClusterView view, GroupView group, string node)
+    {
+        if (RouteComparison.Lacking(view, group, node) is var (peer, route))
+            return Lack(node, route.Network, peer);
+        if (RouteComparison.Deviating(view, group, node) is var (owner, its, gateway))
+            return (Sentence)$"{node} routes {its.Network} via {gateway}, but {owner} via {its.Gateway}.";
+        return null;
+    }
+
+    private static Sentence Lack(string node, string network, string peer) => network switch
+    {
+        "0.0.0.0/0" => $"{node} has no default route, unlike {peer}. It cannot answer clients in other networks.",
+        "::/0" => $"{node} has no IPv6 default route, unlike {peer}. It cannot answer clients in other networks.",
+        _ => $"{node} has no route to {network}, unlike {peer}. It cannot answer clients there.",
+    };
 
     private static Finding Of(ClusterView view, List<ServedStatus> alike, IReadOnlyList<Finding> known)
     {

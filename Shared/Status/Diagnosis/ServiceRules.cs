@@ -103,7 +103,7 @@ internal static class ServiceRules
         };
         if (tableLags && service.Row!.Refused.Count == 0)
             text.Remedy = ProblemRemedies.AwaitTable(node);
-        return new(ProblemCode.ServiceDead, Critical, SubjectKind.Service, name, text.Message, text.Remedy)
+        var dead = new Finding(ProblemCode.ServiceDead, Critical, SubjectKind.Service, name, text.Message, text.Remedy)
         {
             Nodes = [node],
             Data = [("reason", reason), ("fallback", fallback)],
@@ -112,6 +112,7 @@ internal static class ServiceRules
             Suspects = service.Checks.Where(c => c.State == CheckState.Down).SelectMany(c => Keys(c.RealServer, ProblemCode.ServerDown))
                 .Concat(Keys(node, ProblemCode.ServersUnreachable)).Concat(Keys(name, ProblemCode.TableRefused)),
         };
+        return reason == ServiceView.ChecksFail ? dead : NewServices.Excuse(view, service, dead);
     }
 
     /// <summary>Agents before 0.6.0 do not find a service's group by its VIP.</summary>

@@ -48,6 +48,8 @@ public sealed class PassingRefusalTests : DialogCircuit
     [Fact]
     public void A_rollback_loses_the_refusal_of_its_plan_and_that_of_its_button()
     {
+        var newest = new PrecedingChange(Samples.Now, "ada", Portal.Status.Cluster.Revision, null, null);
+        Portal.MoreIncidents.Add(new(Samples.Now.AddSeconds(-5), new(OutageCause.Probe, "No answer.")) { Change = newest });
         var page = Visit("incidents");
         page.Find("#incidents tbody button").Click();
         Portal.Refusal = new(Codes.Conflict, Refusal);

@@ -157,7 +157,10 @@ public sealed partial class FakePortal : IPortal
         ]);
 
     public Task<ClusterTopology?> Revision(string cluster, long number, CancellationToken cancellationToken = default) =>
-        Task.FromResult(number <= 12 ? CanonicalJson.Parse(Document.Json).Topology : null);
+        Task.FromResult(Earlier.GetValueOrDefault(number) ?? (number <= 12 ? CanonicalJson.Parse(Document.Json).Topology : null));
+
+    /// <value>The revisions that differ from <see cref="Document"/>.</value>
+    public Dictionary<long, ClusterTopology> Earlier { get; } = [];
 
     public Task<IReadOnlyList<TopologyChange>> Diff(string cluster, long from, long to, CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<TopologyChange>>([new("/nodes/web1/priority", "changed", "50", "60")]);
@@ -312,9 +315,10 @@ public sealed partial class FakePortal : IPortal
     public Task<IReadOnlyList<EnrollmentTokenInfo>> EnrollmentTokens(CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<EnrollmentTokenInfo>>([new(Guid.Empty, "web-pair", "web1", "agent", Now.AddMinutes(-5), Now.AddMinutes(55), null, null)]);
 
-    public Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(string cluster, string? node, int minutes, CancellationToken cancellationToken = default) =>
-        Give($"enrol {cluster} {node} {minutes}", new CreatedEnrollmentToken(
-            new(Guid.NewGuid(), cluster, node, "agent", Now, Now.AddMinutes(minutes), null, null), "enrol_secret_once")
+    public Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(
+        string cluster, string? node, int minutes, bool isProbe = false, CancellationToken cancellationToken = default) =>
+        Give($"enrol {cluster} {node} {minutes}{(isProbe ? " as probe" : "")}", new CreatedEnrollmentToken(
+            new(Guid.NewGuid(), cluster, node, isProbe ? "probe" : "agent", Now, Now.AddMinutes(minutes), null, null), "enrol_secret_once")
         {
             Command = "echo enrol_secret_once | enrol",
             PortalUrl = "http://localhost",

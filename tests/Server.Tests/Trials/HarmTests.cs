@@ -132,6 +132,19 @@ public sealed class HarmTests
     }
 
     [Fact]
+    public void A_node_that_has_yielded_an_altered_group_is_not_said_to_fail_a_condition()
+    {
+        var group = Before.Topology.Groups[0];
+        var after = Before.Topology with { Groups = [group with { Resources = [.. group.Resources.Reverse()] }] };
+        var mark = Agent.Core.Model.ServedYield.MarkOf("vip", Sentence.Verbatim("connection refused"));
+
+        var now = Before.With("lb2", r => r with { Conditions = [mark] });
+
+        var finding = Judge(StagedBaseline.Of(Before, Before.Topology, after, revision: 2), now, "lb2");
+        Assert.Equal((FindingKind.Certain, "vip was not served on lb2 (connection refused)"), (finding?.Kind, finding?.Text.ToString()));
+    }
+
+    [Fact]
     public void A_new_service_is_not_judged_by_the_checks_of_a_standby()
     {
         var baseline = StagedBaseline.Of(Before, Before.Topology with { VirtualServices = [] }, Before.Topology, revision: 2);

@@ -16,6 +16,9 @@ public enum AnswerKind
     /// <summary>A list with one entry on each line.</summary>
     Lines,
 
+    /// <summary>A program with its arguments; see <see cref="CommandText"/>.</summary>
+    Command,
+
     /// <summary>One <c>name=value</c> on each line.</summary>
     Pairs,
     Servers,

@@ -9,6 +9,7 @@ internal static class AnswerText
     public static string Of(JsonNode? value, AnswerKind kind) => value switch
     {
         null => "",
+        JsonArray words when kind == AnswerKind.Command => CommandText.Write([.. words.Select(word => $"{word}")]),
         JsonArray lines => string.Join('\n', lines.Select(line => line?.ToString())),
         JsonObject pairs => string.Join('\n', pairs.Select(pair => $"{pair.Key}={pair.Value}")),
         _ when kind == AnswerKind.Seconds && Number(value) is { } ms => (ms / 1000m).ToString("0.###", CultureInfo.InvariantCulture),
@@ -19,6 +20,7 @@ internal static class AnswerText
     public static JsonNode? ToValue(string text, AnswerKind kind) => kind switch
     {
         AnswerKind.Lines => new JsonArray([.. Lines(text).Select(line => (JsonNode)line)]),
+        AnswerKind.Command => new JsonArray([.. CommandText.Read(Lines(text)).Select(word => (JsonNode)word)]),
         AnswerKind.Pairs => Pairs(text),
         _ when string.IsNullOrWhiteSpace(text) => null,
         AnswerKind.Exact or AnswerKind.Secret => text,

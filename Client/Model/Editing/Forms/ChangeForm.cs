@@ -29,6 +29,9 @@ public abstract class ChangeForm(IStringLocalizer words, JsonObject entry)
     /// <summary>False: all nodes get the change at once.</summary>
     public virtual bool IsStaged => true;
 
+    /// <summary>No field shows what changes, so the plan does.</summary>
+    public virtual bool ListsChanges => false;
+
     internal IStringLocalizer L => words;
 
     internal JsonObject Opened { get; } = entry.DeepClone().AsObject();

@@ -15,6 +15,7 @@ public sealed class ChangeSession(IPortal portal, string cluster, ChangeForm for
 
     /// <summary>Counts the edits, so that a plan of earlier answers is never shown or applied.</summary>
     private int _edits;
+    private long _plannedRevision;
     private bool _isPlanWanted;
     private bool _hasEnded;
 
@@ -26,6 +27,9 @@ public sealed class ChangeSession(IPortal portal, string cluster, ChangeForm for
     public PlanReview? Review { get; private set; }
 
     public PortalError? Error { get; private set; }
+
+    /// <summary>The revision on which a plan stood that could not be applied, because somebody else saved first.</summary>
+    public long? OvertakenRevision { get; private set; }
 
     public string? Command { get; private set; }
 
@@ -136,6 +140,9 @@ public sealed class ChangeSession(IPortal portal, string cluster, ChangeForm for
         if (refusal is not { Code: Codes.PreconditionFailed or Codes.ImpactNotAllowed })
             return refusal is null;
 
+        if (refusal.Code == Codes.PreconditionFailed)
+            OvertakenRevision = _plannedRevision;
+
         // The user has not seen what the change does to the cluster as it is now, so it is planned again and not applied.
         await PlanAsync();
         Error ??= refusal.Code == Codes.ImpactNotAllowed ? refusal : new PortalError("planned-again", "");
@@ -162,6 +169,7 @@ public sealed class ChangeSession(IPortal portal, string cluster, ChangeForm for
         var newest = await portal.Topology(cluster);
         var edits = _edits;
         _isPlanWanted = false;
+        _plannedRevision = newest.Revision;
         Propose(newest);
         if (Proposal is not { Errors: [], ChangesNothing: false } proposal || !IsAnswered || _typing is not null)
             return;

@@ -59,7 +59,7 @@ internal sealed class CheckQuestions(ChangeForm form)
             "port" => question with { Kind = AnswerKind.Number, IsFolded = true, Placeholder = form.L.Say("Ask_ServersPort") },
             "password" => question with { Kind = AnswerKind.Secret, IsFolded = IsWeb },
             "secret" => question with { Kind = AnswerKind.Secret, IsRequired = true },
-            "command" => question with { Kind = AnswerKind.Lines, IsRequired = true, Hint = form.L.Say("Ask_CheckCommand_Hint") },
+            "command" => question with { Kind = AnswerKind.Command, IsRequired = true, Hint = form.L.Say("Ask_CheckCommand_Hint") },
             _ => question with { IsFolded = IsWeb },
         };
     }

@@ -33,7 +33,7 @@ public sealed class ConditionForm(IStringLocalizer words, ClusterTopology topolo
         "tcp" => Endpoint(),
         "http" => [.. Endpoint(), Ask("request", "Ask_Path"), Ask("statuses", "AskCheck_statuses") with { Placeholder = "200-299" }],
         "check" => [.. new CheckQuestions(this).Method(), Ask("check/address", "Ask_Address") with { Placeholder = "127.0.0.1" }],
-        "script" => [Ask("command", "AskCheck_command", AnswerKind.Lines) with { IsRequired = true, Hint = L.Say("Ask_Command_Hint") }],
+        "script" => [Ask("command", "AskCheck_command", AnswerKind.Command) with { IsRequired = true, Hint = L.Say("Ask_Command_Hint") }],
         "systemd" => [Required("unit")],
         var kind => [Required(kind)], // process, interface and file each have a field of their own name
     };

@@ -45,7 +45,8 @@ public abstract class ResourceForm(IStringLocalizer words, ClusterTopology topol
 
     private Question Needed(string name, string example) => Field(name) with { IsRequired = true, Placeholder = example };
 
-    private Question Command(string name) => Field(name, AnswerKind.Lines) with { IsRequired = true, Hint = L.Say("Ask_Command_Hint") };
+    private Question Command(string name) =>
+        Field(name, AnswerKind.Command) with { IsRequired = true, Hint = L.Say("Ask_Command_Hint") };
 
     private Question AskClone()
     {
