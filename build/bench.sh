@@ -36,7 +36,9 @@ usage: ./portal bench VERB
   up               time the phases of "up" in a fresh clone with an empty NuGet cache
   scale [ROW]      measure plan, apply, status and the Status page at a usual size and at ten times that
   import           measure the import and export of 5,000 services
-  dashboard [N...] measure event latency, cost and page size with N open dashboards (default: 1, 50 and 200)
+  dashboard [N...] [fleet]
+                   measure event latency, cost and page size with N open dashboards, and with "fleet" the list and the search
+                   of 300 clusters with three years of history (default: 1 50 200 fleet)
   portal [ROW...] [--agents 5000] [--protocol current|released] [--peer CHECKOUT]
                    measure portals with simulated agents; rows: cpu, memory, wal, replicas, weight, ack, restart, enrol;
                    more sizes: --nodes 5, --seconds 60, --warm-up 30, --saves 100, --services 1000,10000
@@ -120,8 +122,8 @@ bench_failover() { # [RUNS] [--intervals LIST] [--fault NAME]
 }
 
 # A portal alone, with an empty database: what plans, imports, exports and open pages cost it.
-bench_dashboard() { # [DASHBOARDS...]
-  [ $# -gt 0 ] || set -- 1 50 200
+bench_dashboard() { # [DASHBOARDS...] [fleet]
+  [ $# -gt 0 ] || set -- 1 50 200 fleet
   check_sdk
   install_packages "chromium|the browser that looks at the pages|have chromium"
   local folder url portal_pid
@@ -137,7 +139,7 @@ bench_dashboard() { # [DASHBOARDS...]
   trap "end_bench $portal_pid '$folder'" EXIT
   trap 'exit 130' INT TERM HUP
   wait_for 120 curl -fs -o /dev/null "$url/healthz" || fail "The portal did not come up: $(tail -n 5 "$folder/portal.log")"
-  dotnet "$benchmarks" dashboard "$url" "$folder/token" "$portal_pid" "$@"
+  dotnet "$benchmarks" dashboard "$url" "$folder/token" "$portal_pid" "$folder/data" "$@"
 }
 
 # The portal of the packages, with thousands of simulated agents. With --peer, the portal of that checkout is measured afterwards.

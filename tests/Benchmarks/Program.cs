@@ -28,9 +28,10 @@ switch (args)
     case ["watch-arp", var address]:
         ArpWatch.Run(address);
         return 0;
-    case ["dashboard", var url, var tokenFile, var process, .. var dashboards]:
+    case ["dashboard", var url, var tokenFile, var process, var data, .. var cases]:
         using (var limit = new CancellationTokenSource(TimeSpan.FromMinutes(30)))
-        await using (var dashboard = new DashboardBenchmark(new Uri(url), (await File.ReadAllTextAsync(tokenFile)).Trim(), int.Parse(process, CultureInfo.InvariantCulture), [.. dashboards.Select(n => int.Parse(n, CultureInfo.InvariantCulture))]))
+        await using (var dashboard = new DashboardBenchmark(new Uri(url), (await File.ReadAllTextAsync(tokenFile)).Trim(),
+            int.Parse(process, CultureInfo.InvariantCulture), data, cases))
             await dashboard.RunAsync(limit.Token);
         return 0;
     case ["portal", var program, .. var options]:

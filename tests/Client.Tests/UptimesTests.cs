@@ -1,6 +1,8 @@
 using System.Reflection;
+using Bunit;
 using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Model.Live;
+using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Shared.Contracts;
 
@@ -38,6 +40,17 @@ public sealed class UptimesTests : Circuit
         Assert.True((await ReadAsync(Portal)).IsMeasured);
 
         Task<Uptime> ReadAsync(IPortal portal) => readings.OfAsync(portal, Portal.Status, UptimeRange.Month, past: null, Samples.Now);
+    }
+
+    [Fact]
+    public void The_list_of_clusters_reads_no_incidents_and_Status_still_counts_them()
+    {
+        var list = Render<Overview>();
+        list.WaitForAssertion(() => Assert.EndsWith("%", list.Find("#clusters td.num").TextContent, StringComparison.Ordinal));
+        Assert.Equal(0, Portal.IncidentReads);
+
+        var status = Visit();
+        status.WaitForAssertion(() => Assert.Matches(@"[1-9]\d* incidents", status.Find(".figures").TextContent));
     }
 
     public class BrokenPortal : DispatchProxy

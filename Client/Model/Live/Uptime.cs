@@ -12,6 +12,11 @@ public sealed record UptimeRange(string Name, int Count, TimeSpan Period)
     public static readonly UptimeRange Day = new("Uptime_Day", 96, TimeSpan.FromMinutes(15));
     public static readonly UptimeRange Month = new("Uptime_Month", ClusterAvailability.Days, TimeSpan.FromDays(1));
 
+    /// <summary>For the list of clusters, which shows no incidents. Counting them doubles the cost of each row.</summary>
+    public static readonly UptimeRange BareMonth = Month with { CountsIncidents = false };
+
+    public bool CountsIncidents { get; private init; } = true;
+
     public IReadOnlyList<TimeRange> Until(DateTimeOffset end) =>
         [.. Enumerable.Range(-Count, Count).Select(i => new TimeRange(end + (i * Period), end + ((i + 1) * Period)))];
 }

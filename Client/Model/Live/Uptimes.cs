@@ -34,7 +34,7 @@ public sealed class Uptimes : IDisposable
             lock (_gate)
             {
                 return _readings.Get<Task<Uptime>>(key)
-                    ?? _readings.Set(key, ReadAsync(portal, status, range.Until(past ?? now), past), HistoryStamp.Rarely);
+                    ?? _readings.Set(key, ReadAsync(portal, status, range, past, now), HistoryStamp.Rarely);
             }
         }
     }
@@ -45,16 +45,22 @@ public sealed class Uptimes : IDisposable
         _readers.Dispose();
     }
 
-    private async Task<Uptime> ReadAsync(IPortal portal, ClusterStatus status, IReadOnlyList<TimeRange> periods, DateTimeOffset? past)
+    private async Task<Uptime> ReadAsync(IPortal portal, ClusterStatus status, UptimeRange range, DateTimeOffset? past, DateTimeOffset now)
     {
+        var periods = range.Until(past ?? now);
         await _readers.WaitAsync();
         try
         {
             var rows = await portal.AvailabilityByPeriod(status.Cluster.Name, AvailabilityRow.SubjectsOf(status.Topology, ""), periods);
-            var incidents = await portal.Incidents(status.Cluster.Name, new(Limit: 1, At: past));
-            if (rows.Value is null || incidents.Value is null)
+            if (rows.Value is null)
                 return Uptime.Unread with { HasFailed = true };
-            return Uptime.Of(periods, rows.Value) with { Incidents = incidents.Value.UnplannedCount };
+            var uptime = Uptime.Of(periods, rows.Value);
+            if (!range.CountsIncidents)
+                return uptime;
+            var incidents = await portal.Incidents(status.Cluster.Name, new(Limit: 1, At: past));
+            if (incidents.Value is null)
+                return Uptime.Unread with { HasFailed = true };
+            return uptime with { Incidents = incidents.Value.UnplannedCount };
         }
         catch (ObjectDisposedException)
         {

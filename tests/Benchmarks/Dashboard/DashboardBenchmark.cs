@@ -10,9 +10,11 @@ namespace ClusterPortal.Benchmarks.Dashboard;
 
 /// <summary>What the portal and its pages cost, and how soon somebody sees what has happened.</summary>
 /// <param name="process">The portal's process id.</param>
-/// <param name="dashboards">How many dashboards are open, one measurement each.</param>
-internal sealed class DashboardBenchmark(Uri portal, string token, int process, IReadOnlyList<int> dashboards) : IAsyncDisposable
+/// <param name="cases">Each is the number of open dashboards of one measurement, or <see cref="Fleet"/>.</param>
+internal sealed class DashboardBenchmark(Uri portal, string token, int process, string dataDirectory, IReadOnlyList<string> cases)
+    : IAsyncDisposable
 {
+    private const string Fleet = "fleet";
     private const int Sights = 50;
     private const string Followed = "bench-followed";
     private const string Large = "bench-large";
@@ -33,32 +35,52 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
     private readonly List<PlayedNode> _nodes = [];
     private readonly List<OpenPage> _pages = [];
 
+    private IEnumerable<int> Dashboards => cases.Where(one => one != Fleet).Select(one => int.Parse(one, CultureInfo.InvariantCulture));
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        var cookie = await BenchUser.SignInAsync(_http, _person, cancellationToken);
+        _person.DefaultRequestHeaders.Add("Cookie", cookie);
+        await using var browser = await Browser.StartAsync(portal, cookie);
+        if (Dashboards.Any())
+            await MeasureOneClusterAsync(browser, cookie, cancellationToken);
+        if (!cases.Contains(Fleet, StringComparer.Ordinal))
+            return;
+        await ClosePlayersAsync();
+        await using var fleet = new FleetPagesBenchmark(portal, _http, dataDirectory, Spent);
+        await fleet.RunAsync(browser, cancellationToken);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await ClosePlayersAsync();
+        _http.Dispose();
+        _person.Dispose();
+    }
+
+    private async Task MeasureOneClusterAsync(Browser browser, string cookie, CancellationToken cancellationToken)
+    {
         var followed = Topology(Followed, nodes: 4, services: 10);
         await CreateAsync(followed, cancellationToken);
         await MeasureDocumentsAsync(cancellationToken);
         foreach (var node in followed.Nodes)
             _nodes.Add(await PlayedNode.StartAsync(portal, _http, followed, node.Name, cancellationToken));
 
-        var cookie = await BenchUser.SignInAsync(_http, _person, cancellationToken);
-        _person.DefaultRequestHeaders.Add("Cookie", cookie);
-        await using var browser = await Browser.StartAsync(portal, cookie);
         await MeasurePagesAsync(browser);
         await SwaggerBenchmark.RunAsync(browser);
         await MeasureSightAsync(browser, cookie, cancellationToken);
         await MeasureScrollAsync(browser, cancellationToken);
     }
 
-    public async ValueTask DisposeAsync()
+    private async Task ClosePlayersAsync()
     {
         foreach (var page in _pages)
             await page.DisposeAsync();
         foreach (var node in _nodes)
             await node.DisposeAsync();
-        _http.Dispose();
-        _person.Dispose();
+        _pages.Clear();
+        _nodes.Clear();
     }
 
     private async Task MeasureDocumentsAsync(CancellationToken cancellationToken)
@@ -91,7 +113,7 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
     {
         await Console.Out.WriteLineAsync("\n| open dashboards | event to screen, p50 / p99 / worst | processor of the portal, idle | resident |\n|---|---|---|---|");
         var page = await browser.OpenAsync($"clusters/{Followed}");
-        foreach (var count in dashboards)
+        foreach (var count in Dashboards)
         {
             while (_pages.Count < count - 1)
                 _pages.Add(await OpenPage.OpenAsync(portal, _person, cookie, $"clusters/{Followed}", cancellationToken));

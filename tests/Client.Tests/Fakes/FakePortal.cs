@@ -85,8 +85,13 @@ public sealed partial class FakePortal : IPortal
     public Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(TrafficSamples.AtRisk));
 
-    public Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Answers.Ok(cluster == "fresh" ? new([], null, 0, 0) : SamplesServed.Incidents(query, query.At ?? Now)));
+    public Task<Answer<IncidentPage>> Incidents(string cluster, IncidentQuery query, CancellationToken cancellationToken = default)
+    {
+        IncidentReads++;
+        return Task.FromResult(Answers.Ok(cluster == "fresh" ? new([], null, 0, 0) : SamplesServed.Incidents(query, query.At ?? Now)));
+    }
+
+    public int IncidentReads { get; private set; }
 
     /// <value>Besides the samples.</value>
     public List<Incident> MoreIncidents { get; } = [];
