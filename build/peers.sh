@@ -11,6 +11,7 @@ peer_packages=(
   "frr|announces routed VIPs|test -x /usr/lib/frr/bgpd"
   "pcs|the original to compare with|have pcs"
   "haproxy|a real service for node conditions|have haproxy"
+  "apache2-bin|a real service with a mistake in its configuration|test -x /usr/sbin/apache2"
   "psmisc|killall, as keepalived's track scripts use it|have killall"
   "iptables|reloads the firewall beside the VIP filter|have iptables-restore"
   "iputils-ping|the ping check|have ping"

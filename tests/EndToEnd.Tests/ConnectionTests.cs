@@ -98,6 +98,23 @@ public sealed class ConnectionTests : IAsyncLifetime
         await Expect(Page.Locator("body[data-first]")).ToHaveCountAsync(0);
     }
 
+    [Fact]
+    public async Task A_dialog_is_disabled_without_the_portal_and_says_so()
+    {
+        await Page.RouteWebSocketAsync(_ => true, Relay);
+        await _session.OpenAsync(Cluster + "/nodes");
+        await Page.Locator("[data-task=add-node]").ClickAsync();
+        var dialog = Page.Locator("dialog[open]");
+        await Expect(dialog.Locator("button.apply")).ToBeVisibleAsync();
+        await Expect(dialog.Locator(".offline")).ToBeHiddenAsync();
+
+        _isCut = true;
+        await _socket!.CloseAsync();
+
+        await Expect(dialog.Locator(".offline")).ToBeVisibleAsync();
+        await Expect(dialog.GetByRole(AriaRole.Button, new() { Name = "Cancel" })).ToHaveCSSAsync("pointer-events", "none");
+    }
+
     private static async Task ExpectSnapshotAsync(IPage page, string banner, string text)
     {
         await Expect(page.Locator(banner)).ToBeVisibleAsync();

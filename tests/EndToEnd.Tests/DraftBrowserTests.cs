@@ -29,7 +29,6 @@ public sealed class DraftBrowserTests
         await page.GetByRole(AriaRole.Option, new() { Name = "failback" }).ClickAsync();
         await Assertions.Expect(editor).ToContainTextAsync("failback:");
         await editor.FillAsync("""{ "name": "web-pair", "alerts": { "webhooks": ["https://chat.example/hunter2"] } }""");
-        await editor.BlurAsync();
         await page.WaitForFunctionAsync("JSON.stringify(sessionStorage).includes('chat.example')");
 
         await browser.OpenAsync(Topology);

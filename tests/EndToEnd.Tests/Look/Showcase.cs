@@ -39,6 +39,7 @@ public static class Showcase
             [Anycast(), Named(SamplesShapes.Pair(), "pair"), Named(SamplesShapes.Database(), "database"),
                 Named(SamplesShapes.Wide(), "wide"), Named(SamplesShapes.WebOnNfs(), "intranet"), Named(SamplesShapes.Machines(), "kvm")]);
         portal.Others.Add(Acknowledged(Named(SamplesChecked.Pair(failing: "lb2"), "proxy")));
+        portal.Earlier[1] = topology with { Description = "before the revision that an incident names" };
         portal.Defaults = new(["ops@example.net", "https://chat.example.net/***"], IsChinese: false, Version: 1);
         portal.History.AddRange([Check(7, EventKind.CheckFailed), Check(6.5, EventKind.CheckRecovered), Check(0.03, EventKind.CheckFailed)]);
         portal.History.Add(Samples.Event(-2_000, "lvs-master", EventKind.TableDrift, EventSeverity.Warning, ("what", "192.168.2.254:80, server 192.168.2.252:80: is missing")) with { At = Samples.Now.AddMinutes(-9) });

@@ -53,6 +53,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("failover-compared", Pair + "failover", CompareAsync),
         new("failover-none", "/clusters/fresh/failover"),
         new("incident", Pair + $"incidents/{Samples.Story().StartedAt.ToUnixTimeMilliseconds()}"),
+        new("incident-undo", Pair + "incidents", page => OpenDialogAsync(page, "#incidents .change button")),
         new("events", Pair + "events"),
         new("operations", Pair + "operations"),
         new("what-if", Pair + "what-if", page => page.Locator(".matrix button").First.ClickAsync()),
@@ -60,6 +61,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("patch", "/clusters/calm/nodes/lvs-master", page => OpenDialogAsync(page, "main > header button.primary")),
         new("troubleshooting", "/help/troubleshooting/duplicate-address"),
         new("access", "/access"),
+        new("access-probe", "/access?cluster=web-pair&kind=probe", EnrolProbeAsync),
         new("access-edit", "/access", page => page.Locator("section:has(#users) td button").First.ClickAsync()),
         new("password", "/password?result=wrong"),
         new("audit", "/audit"),
@@ -79,6 +81,12 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
     {
         await page.Locator(button).First.ClickAsync();
         await page.Locator("dialog[open]").WaitForAsync();
+    }
+
+    private static async Task EnrolProbeAsync(IPage page)
+    {
+        await page.Locator("[aria-labelledby=enrolment] button.primary").ClickAsync();
+        await page.Locator(".once").WaitForAsync();
     }
 
     private static async Task ReopenProblemsAsync(IPage page)
