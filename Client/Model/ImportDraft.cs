@@ -29,7 +29,7 @@ public sealed class ImportDraft
 
     public bool Ready => Files.Count > 0 && Name.Trim().Length > 0;
 
-    /// <summary>Each node has a file of the same name, so another one is kept too, as <c>keepalived-2.conf</c>, unless it is equal.</summary>
+    /// <summary>The nodes' files share their names, so one that differs is kept too, as <c>keepalived-2.conf</c>.</summary>
     public void Add(string name, byte[] content)
     {
         var extension = Path.GetExtension(name);

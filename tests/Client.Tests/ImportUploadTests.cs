@@ -43,7 +43,8 @@ public sealed class ImportUploadTests : Circuit
         Assert.Equal(["keepalived.conf", "keepalived-2.conf"], draft.Files.Select(file => file.Name));
         var report = Importer.Read(draft.Request());
         Assert.Contains(report.Lines, line => line.File == "keepalived-2.conf" && line.Text.Contains("77", StringComparison.Ordinal));
-        Assert.Equal(["BACKUP", "MASTER"], report.Topology!.Nodes.Select(node => node.Name.ToUpperInvariant()).Order(StringComparer.Ordinal));
+        var nodes = report.Topology!.Nodes.Select(node => node.Name.ToUpperInvariant());
+        Assert.Equal(["BACKUP", "MASTER"], nodes.Order(StringComparer.Ordinal));
     }
 
     [Fact]

@@ -11,6 +11,8 @@ public sealed class NewServiceVerdictTests
 
     private static readonly ServiceReport Empty = new() { Name = "api", Protocol = "TCP", Local = Samples.Vip + ":81", Scheduler = "lc" };
 
+    private static readonly DestinationReport Fallback = new() { Remote = "127.0.0.1:81", Forward = "Route", Weight = 1, Fallback = true };
+
     private static readonly CheckReport Unchecked = new() { Service = "api", RealServer = "192.168.2.252:81" };
 
     private static readonly CheckReport Passed = Unchecked with { State = CheckState.Up, Since = Samples.Now.AddMilliseconds(-400) };
@@ -21,8 +23,7 @@ public sealed class NewServiceVerdictTests
         ["no result"] = Added([Empty], [Unchecked]),
         ["a result, and the old table"] = Added([], [Passed]),
         ["a result, and an empty row"] = Added([Empty], [Passed]),
-        ["only the fallback"] = Added(
-            [Empty with { Destinations = [new() { Remote = "127.0.0.1:81", Forward = "Route", Weight = 1, Fallback = true }] }], [Unchecked]),
+        ["only the fallback"] = Added([Empty with { Destinations = [Fallback] }], [Unchecked]),
     };
 
     private static readonly Dictionary<string, ClusterStatus> Faults = new(StringComparer.Ordinal)
@@ -65,6 +66,7 @@ public sealed class NewServiceVerdictTests
         var http = status.Topology.VirtualServices[0];
         var api = http with { Name = "api", Port = 81, RealServers = [http.RealServers[0]] };
         status = status with { Topology = status.Topology with { VirtualServices = [http, api] } };
-        return status.With("lvs-master", r => r with { Table = r.Table with { Services = [.. r.Table.Services, .. rows] }, Checks = checks });
+        return status.With("lvs-master",
+            r => r with { Table = r.Table with { Services = [.. r.Table.Services, .. rows] }, Checks = checks });
     }
 }

@@ -58,6 +58,10 @@ public sealed class SameNamesTests : Circuit
         Assert.Equal(state, Visit("nodes/" + node).Find("header .pill").TextContent.Trim());
     }
 
+    [Fact]
+    public void A_real_server_is_more_than_only_a_member() =>
+        Assert.Equal("member", Visit("nodes/web1").Find("header .pill").TextContent.Trim());
+
     [Theory]
     [InlineData("1", "1 is needed")]
     [InlineData("2", "2 are needed")]
@@ -65,7 +69,8 @@ public sealed class SameNamesTests : Circuit
     {
         var data = new Dictionary<string, string>(StringComparer.Ordinal) { ["needed"] = needed };
         var words = new TextBook<Strings>();
-        string[] keys = ["Event_view-installed", "Verdict_node-lost", "Verdict_node-lost_not-balanced", "Verdict_node-lost_out-of-service"];
+        string[] keys =
+            ["Event_view-installed", "Verdict_node-lost", "Verdict_node-lost_not-balanced", "Verdict_node-lost_out-of-service"];
 
         Assert.All(keys, key => Assert.Contains(said, Words.Fill(words[key], data), StringComparison.Ordinal));
     }

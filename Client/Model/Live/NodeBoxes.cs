@@ -19,8 +19,13 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
     public static bool IsEntry(GroupView group) => !group.Declared.OnEveryMember || HasVip(group);
 
     /// <summary>What the node's box says. The other pages use the same words.</summary>
-    public static BoxState StateOf(ClusterStatus status, NodeStatus node, DateTimeOffset now) =>
-        new NodeBoxes(status, now, services: []).Node(node).State;
+    public static BoxState StateOf(ClusterStatus status, NodeStatus node, DateTimeOffset now)
+    {
+        var state = new NodeBoxes(status, now, services: []).Node(node).State;
+
+        // Only in the picture is it certain that such a node is not a real server too.
+        return state.Text.Key == "Path_Member" ? state with { Text = new("Node_member") } : state;
+    }
 
     public Phrase Heading()
     {
