@@ -1,5 +1,4 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Shared.Status.Diagnosis;
@@ -30,16 +29,14 @@ internal static class NewServices
         var director = service.Director!;
         if (director.Table.Drift.Count > 0 || service.Row?.Refused.Count > 0)
             return false;
-        var expected = view.HealthOf(service.Declared.Name).Taking(service.Declared)
-            .Select(server => IpvsCompiler.ServerName(service.Declared, server)).ToHashSet(StringComparer.Ordinal);
-        var checks = service.Checks.Where(check => expected.Contains(check.RealServer));
-        return expected.Count > 0 && checks.All(check => HasJustBegun(check, director));
+        var expected = view.HealthOf(service.Declared.Name).Taking(service.Declared);
+        return expected.Any() && service.Checks.All(check => HasJustBegun(check, director));
     }
 
     private static bool HasJustBegun(CheckReport check, NodeReport director) => check.State switch
     {
         CheckState.Unknown => true,
-        CheckState.Up => director.At - check.Since < Handovers.Longest,
+        CheckState.Up or CheckState.Down => director.At - check.Since < Handovers.Longest,
         _ => false,
     };
 }
