@@ -37,7 +37,7 @@ public static class GroupRows
             group.Reports.Sum(r => r.Report.FailCount), group.Plan, group.PlannedBy,
             status.Nodes.FirstOrDefault(n => n.Name == group.PlannedBy)?.ReportedAt)
         {
-            IsUnknown = group.Foremost is null && !SeesAll(ClusterView.Of(status, now)),
+            IsUnknown = group.Foremost is null && !SeesAll(ClusterView.Of(status, now), group),
             IsHeld = group.Foremost?.Report.IsHeld() == true,
             Nodes = group.Foremost switch
             {
@@ -50,4 +50,6 @@ public static class GroupRows
     ];
 
     internal static bool SeesAll(ClusterView view) => view.Reports.Count > 0 && view.Members.All(view.IsReporting);
+
+    internal static bool SeesAll(ClusterView view, GroupView group) => view.IsObserved ? Watching.SeesAll(view, group) : SeesAll(view);
 }

@@ -25,7 +25,7 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
     public static IReadOnlyList<ResourceRow> Of(Group group, ClusterStatus status, DateTimeOffset now)
     {
         var view = ClusterView.Of(status, now);
-        var fresh = status.Nodes.Where(n => view.IsReporting(n.Name)).ToList();
+        var fresh = status.Nodes.Where(n => view.IsReporting(n.Name)).Select(n => n with { Report = view.ReportOf(n.Name) }).ToList();
         return [.. group.Resources.SelectMany(RowsOf)];
 
         IEnumerable<ResourceRow> RowsOf(Resource resource)

@@ -85,7 +85,8 @@ public sealed class AgentHub(
         var head = Me.Welcome(hello, () => reception.HeadOf(agent));
         var revision = head.RevisionFor(agent.Node);
         var hasIt = (hello.RevisionNumber, hello.RevisionHash, hello.OnTrial) == (revision.Number, revision.Hash, revision.OnTrial);
-        return bare with { Keys = head.Keys, Revision = hasIt || revision.Number < hello.RevisionNumber ? null : revision };
+        var due = hasIt || revision.Number < hello.RevisionNumber ? null : revision;
+        return bare with { Keys = head.Keys, Revision = due, TakesWatch = true };
     }
 
     public Task Report(NodeReport report)

@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Diagnosis;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -18,8 +19,10 @@ public static class AlertRecovery
         var view = ClusterView.Of(status, now);
         if (view.Reports.Count == 0 || (NetworkSilence.IsTotal(view) && alert.Kind != ProblemCode.ClusterSilent))
             return false;
-        if (view.Problems.Any(p => p.Code == ProblemCode.Observing))
+        if (view.IsObserved && !WatchRules.Finds(alert.Kind))
             return true; // handed back to the predecessor
+        if (view.Groups.Any(one => Watching.IsChanging(view, one.Name)))
+            return false; // the faults of VIPs and services are not looked for meanwhile
 
         var (subject, group) = (alert.Subject, view.Group(alert.Subject));
         var isGone = !status.Nodes.Any(n => n.Enrolled && n.Name == subject);

@@ -28,5 +28,5 @@ public static class DrillPresets
     }
 
     private static bool Runs(ClusterStatus status, Node node) =>
-        ClusterView.Of(status).Groups.Any(group => group.Owners.Contains(node.Name, StringComparer.Ordinal));
+        ClusterView.Of(status).WithoutWatch.Groups.Any(group => group.Owners.Contains(node.Name, StringComparer.Ordinal));
 }

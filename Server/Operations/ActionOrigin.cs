@@ -42,7 +42,7 @@ internal sealed record ActionOrigin(
     {
         if (!Witnesses.All(ClusterView.Of(now).IsReporting))
             return null;
-        var before = now with
+        var before = now.WithoutWatch() with
         {
             RecentEvents = [.. now.RecentEvents.Where(e => e.Id <= NewestEvent)],
             Operations = [.. now.Operations.Where(other => other.StartedAt < operation.StartedAt)],

@@ -6,6 +6,7 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Operations;
@@ -31,7 +32,7 @@ public sealed class ActionService(
             return await keys.StartAsync(actor, there, request.Why, cancellationToken);
         if (CutOverService.Handles(request.Kind))
             return await cutOver.StartAsync(actor, there, request, isStrict, cancellationToken);
-        var before = there.Snapshots.Now;
+        var before = there.Snapshots.Now.WithoutWatch();
         var planned = new ActionPlanner(request, before).Plan();
         if (planned.Error is { } error)
             return new(null, error);
@@ -67,7 +68,7 @@ public sealed class ActionService(
 
     /// <inheritdoc cref="ActionPlan.Obstacle"/>
     internal Sentence? ObstacleTo(string cluster, OperationRequest request) =>
-        live.Find(cluster) is { } there ? new ActionPlanner(request, there.Snapshots.Now).Plan().Value?.Obstacle : null;
+        live.Find(cluster) is { } there ? new ActionPlanner(request, there.Snapshots.Now.WithoutWatch()).Plan().Value?.Obstacle : null;
 
     /// <summary>Follows an action that another portal began. It is never begun again, because the operator may have acted since.</summary>
     internal async Task ResumeAsync(OperationRun run)

@@ -12,7 +12,7 @@ public sealed class Situations(RevisionStore store, Database database)
     internal async Task<Situation> OfAsync(LiveCluster cluster, CancellationToken cancellationToken)
     {
         cluster.Tick(); // the snapshot of a watched cluster can lag behind what was just admitted
-        var (head, status) = (cluster.Head, cluster.Snapshots.Now);
+        var (head, status) = (cluster.Head, cluster.Snapshots.Now.WithoutWatch());
         var revisions = new Dictionary<long, ClusterTopology> { [head.Revision.Number] = head.Topology };
         if (head.Trial?.Base is { } previous)
             revisions.TryAdd(previous.Number, CanonicalJson.ReadStored(previous.Document));

@@ -57,7 +57,7 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
         return TopologyDiff.Compute(restored, found.Topology).Count == 0 ? found.Info : null;
     }
 
-    public ClusterView Look() => ClusterView.Of(Cluster.Current(), portal.Time.GetUtcNow());
+    public ClusterView Look() => ClusterView.Of(Cluster.Current(), portal.Time.GetUtcNow()).WithoutWatch;
 
     public async Task<RolloutStep> CarryOutAsync(RolloutStep step)
     {

@@ -24,7 +24,7 @@ public sealed class TrialService(RolloutServices portal, OperationRunner runner)
         if (prepared.Error is { } error)
             return new(null, error);
         var (there, topology) = prepared.Value!;
-        var (head, status) = (there.Head, there.Snapshots.Now);
+        var (head, status) = (there.Head, there.Snapshots.Now.WithoutWatch());
         var revision = head.Revision.Number + 1; // the ETag sees to it
         var inForce = head.LastInForce == head.Revision.Number ? head.Topology : CanonicalJson.ReadStored(head.Trial!.Base.Document);
         var baseline = StagedBaseline.Of(status, inForce, topology, revision) with { InForce = head.LastInForce };

@@ -63,6 +63,9 @@ public sealed record AgentWelcome(string Cluster, string Node, KeyRing Keys, Rev
 {
     /// <value>The agent is ahead of the portal. It ignores the rest of this answer and says hello again, with its state.</value>
     public bool WantsState { get; init; }
+
+    /// <value>The portal knows <see cref="CutOverReport.Watch"/>. An older one would plan with an observer's VIPs and table.</value>
+    public bool TakesWatch { get; init; }
 }
 
 /// <summary>What an operator asks of one agent.</summary>

@@ -35,4 +35,7 @@ public sealed record CutOverReport
         get => KeyedText.Of(Obstacles);
         init => Obstacles = KeyedText.Link(Obstacles, value);
     }
+
+    /// <value>What the previous software does on this node. Null: the agent does not observe, or is older than 0.7.0.</value>
+    public WatchReport? Watch { get; init; }
 }

@@ -36,6 +36,14 @@ public static class ProblemCode
     /// <manual severity="warning" subject="cluster"/>
     public const string Observing = "observing";
 
+    /// <summary>The agents observe, and the previous software does not run on this node, or keepalived is in the state FAULT.</summary>
+    /// <manual severity="warning" subject="node" details="guides/migration.md#watch-the-old-cluster"/>
+    public const string CannotTakeOver = "cannot-take-over";
+
+    /// <summary>The agents observe, and the <c>nodes</c> have different values for a setting of keepalived that must be equal.</summary>
+    /// <manual severity="warning" subject="cluster" details="guides/migration.md#watch-the-old-cluster"/>
+    public const string FilesDiffer = "files-differ";
+
     /// <summary>A new quorum rule waits for missing nodes. It is a warning if the old rule allows split-brain.</summary>
     /// <manual severity="warning, info" subject="cluster" details="quorum.md#quorum-policy"/>
     public const string PreviousQuorumRule = "previous-quorum-rule";
@@ -87,7 +95,7 @@ public static class ProblemCode
 
     /// <summary>
     /// It is a member, but does not report. The portal assumes that its groups run. If its agent was revoked, the problem says so. In a
-    /// node's own <c>status</c>: it does not answer that node.
+    /// node's own <c>status</c>: it does not answer that node. While the agents observe, the state of the node is unknown.
     /// </summary>
     /// <manual severity="warning" subject="node" details="agent.md#while-the-portal-is-down"/>
     public const string AgentAway = "agent-away";
@@ -181,7 +189,9 @@ public static class ProblemCode
     /// <manual severity="critical" subject="group" details="problems.md#why-a-group-is-waiting"/>
     public const string GroupBlocked = "group-blocked";
 
-    /// <summary>It has started, but no node answers for one of its VIPs. A warning for the first 3 s of a new VIP.</summary>
+    /// <summary>
+    /// It has started, or the agents observe, and no node answers for one of its VIPs. A warning for the first 3 s of a new VIP.
+    /// </summary>
     /// <manual severity="critical" subject="group" details="resources.md#vips"/>
     public const string AddressNowhere = "address-nowhere";
 

@@ -129,8 +129,9 @@ public static class ReportState
         ? a == b
         : All(a.Predecessors, b.Predecessors) && All(a.Retired, b.Retired) && All(a.Groups, b.Groups)
             && All(a.PartialGroups, b.PartialGroups) && All(a.Differences, b.Differences) && All(a.Obstacles, b.Obstacles)
-            && b == a with
+            && Same(a.Watch, b.Watch) && b == a with
             {
+                Watch = b.Watch,
                 Predecessors = b.Predecessors,
                 Retired = b.Retired,
                 Groups = b.Groups,
@@ -138,6 +139,9 @@ public static class ReportState
                 Differences = b.Differences,
                 Obstacles = b.Obstacles,
             };
+
+    private static bool Same(WatchReport? a, WatchReport? b) => a?.Fault == b?.Fault && All(a?.Groups, b?.Groups)
+        && All(a?.Changing, b?.Changing) && All(a?.FormerAddresses, b?.FormerAddresses) && All(a?.Settings, b?.Settings);
 
     private static bool All<T>(IReadOnlyList<T>? a, IReadOnlyList<T>? b) =>
         a is null || b is null ? a is null && b is null : a.SequenceEqual(b);

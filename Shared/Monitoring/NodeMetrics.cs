@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Monitoring;
@@ -46,7 +47,7 @@ public static class NodeMetrics
     private static Metric<ReportedNode>[] Groups() =>
     [
         Of("clusterportal_group_state", "1 for stopped, starting, started, stopping, failed or blocked",
-            r => r.Groups.Select(g => new Sample(1, ("group", g.Group), ("state", Word(g.State))))),
+            r => r.WithWatchedGroups().Groups.Select(g => new Sample(1, ("group", g.Group), ("state", Word(g.State))))),
         Of("clusterportal_group_waiting", "1 for what a group waits for, as the coordinator reports it",
             r => r.Placement.Where(p => p.WaitingFor is not null)
                 .Select(p => new Sample(1, ("group", p.Group), ("reason", p.WaitingFor!)))),

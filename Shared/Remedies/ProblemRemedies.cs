@@ -7,6 +7,8 @@ internal static class ProblemRemedies
 {
     public static Sentence AllowNode(string node) => $"Allow {node} in the group's preferences.";
 
+    public static Sentence AlignFiles => $"Make the setting the same on all nodes, and reload keepalived.";
+
     public static Sentence AskAgent(string node) => $"Run \"clusterportal-agent status\" on {node}; its portal line says why.";
 
     public static Sentence AskThere(string node) => $"Run status on {node}. Members can ask each other only over a UDP heartbeat path.";
@@ -33,6 +35,8 @@ internal static class ProblemRemedies
     public static Sentence CheckEvents(string node) => $"Check the warnings and events of {node}.";
 
     public static Sentence CheckFenceDevice => $"Check the device, its address and its credentials.";
+
+    public static Sentence CheckPredecessors => $"Check on each node that the previous software runs, and read its log.";
 
     public static Sentence CheckInterface(string node) => $"Check the interface and the warnings of {node}.";
 
@@ -202,6 +206,12 @@ internal static class ProblemRemedies
         $"Run \"clusterportal-agent status\" on {node}, and restart the agent's service if it does not answer.";
 
     public static Sentence StartAgent(string nodes) => $"Install or start the agent on {nodes}.";
+
+    public static Sentence ReconnectPredecessors =>
+        $"Check that the previous software runs on these nodes, that its settings agree, and that no firewall drops its packets.";
+
+    public static Sentence RepairPredecessor(string node) =>
+        $"Start the previous software on {node}, or repair the interface or script that its log names.";
 
     public static Sentence StartAnyServer => $"Start the service on a real server, or correct the check.";
 

@@ -81,6 +81,8 @@ public static class RemedyGuide
         ProblemCode.NotSynchronous => [MatchSynchronousSettings(Node)],
         ProblemCode.PortalUpkeep => [ReplaceToken, RenewPortalCertificate, UpgradeDatabase],
         ProblemCode.CertificateExpired => [RenewCertificate, RenewCertificateOn(Node)],
+        ProblemCode.CannotTakeOver => [RepairPredecessor(Node)],
+        ProblemCode.FilesDiffer => [AlignFiles],
         ProblemCode.NodeUnchecked => [CheckEveryCandidate(Node)],
         _ => [WarningDescriptors.Find(code)?.Remedy],
     };

@@ -21,6 +21,8 @@ public sealed class ClusterView
     private readonly List<NodeStatus> _probes;
     private readonly Dictionary<string, GroupView> _groups;
     private readonly ILookup<string, string> _holders;
+    private readonly DateTimeOffset _now;
+    private readonly bool _isWatched;
     private IReadOnlyList<ServiceView>? _services;
     private ILookup<string, (string Node, CheckReport Check)>? _checks;
     private ILookup<string, ServiceView>? _directed;
@@ -37,13 +39,18 @@ public sealed class ClusterView
     private ClusterView(ClusterStatus status, DateTimeOffset now)
     {
         Status = status;
+        _now = now;
         var current = Freshness.Current(status, now);
+        var sent = current.ConvertAll(node => node.Report!);
+        var quorate = sent.FindAll(r => r.Membership.Quorate && !r.IsObserving());
+        HasQuorum = quorate.Count > 0;
+        IsObserved = Watching.OthersServe(sent, HasQuorum);
+        _isWatched = IsObserved && sent.Exists(Watching.HasWatch);
+        current = current.ConvertAll(Interpreted);
         _current = current.ToDictionary(node => node.Name, StringComparer.Ordinal);
         Reports = current.ConvertAll(node => node.Report!);
         _probes = [.. (status.Probes ?? []).Where(probe => Freshness.IsFresh(probe, now))];
-        var quorate = Reports.Where(r => r.Membership.Quorate && !r.IsObserving()).ToList();
-        HasQuorum = quorate.Count > 0;
-        Deciding = HasQuorum ? quorate : Reports;
+        Deciding = HasQuorum && !_isWatched ? quorate : Reports;
         Quorum = Deciding.Select(r => r.Membership).MaxBy(m => (m.Votes, m.ViewTerm));
         Members = quorate.SelectMany(r => r.Membership.Partition).ToHashSet(StringComparer.Ordinal);
         _holders = Reports.SelectMany(r => r.HeldAddresses().Select(address => (Address: address, r.Node)))
@@ -51,7 +58,7 @@ public sealed class ClusterView
 
         var states = Reports.SelectMany(r => r.Groups.Select(g => (r.Node, Report: g)))
             .ToLookup(g => g.Report.Group, StringComparer.Ordinal);
-        var plans = Deciding.OrderByDescending(r => (r.Membership.ViewTerm, r.Membership.Votes))
+        var plans = Deciding.Where(_ => !_isWatched).OrderByDescending(r => (r.Membership.ViewTerm, r.Membership.Votes))
             .SelectMany(r => r.Placement.Select(plan => (Plan: plan, r.Node)))
             // Both halves of a split pair plan. The one that runs the group knows more about it.
             .OrderByDescending(p => states[p.Plan.Group].Any(s => s.Node == p.Plan.Target && s.Report.State == GroupState.Started)
@@ -73,6 +80,12 @@ public sealed class ClusterView
 
     /// <value>A reporting node has quorum.</value>
     public bool HasQuorum { get; }
+
+    /// <value>Other software runs the cluster, so quorum means nothing. The reports show what that software holds.</value>
+    internal bool IsObserved { get; }
+
+    /// <value>For plans, actions and rollouts. See <see cref="Watching"/>.</value>
+    internal ClusterView WithoutWatch => field ??= _isWatched ? Of(Status.WithoutWatch(), _now) : this;
 
     /// <value>The reports of the nodes with quorum, or all if none has. A partitioned node sees failures that are only its own.</value>
     public IReadOnlyList<NodeReport> Deciding { get; }
@@ -238,6 +251,11 @@ public sealed class ClusterView
         && (_current.GetValueOrDefault(report.Node) ?? _probes.Find(probe => probe.Name == report.Node)) is { } node
             ? Freshness.Before(node, report.At - moment)
             : null;
+
+    /// <summary>Once agents run groups, a node that still observes is only a node that has not joined.</summary>
+    private NodeStatus Interpreted(NodeStatus node) => node.Report!.HasWatch()
+        ? node with { Report = IsObserved ? node.Report!.WithWatchedGroups() : node.Report!.WithoutWatch() }
+        : node;
 
     private IEnumerable<(string Node, CheckReport Check)> ChecksOf(string service) =>
         (_checks ??= Reports.SelectMany(r => r.Checks, (r, check) => (r.Node, Check: check))

@@ -40,8 +40,8 @@ public sealed class ServiceWatch
     {
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(plan);
-        (_before, _plan, _revision) = (before, plan, revision);
-        _known = new(before.Problems.Select(KeyOf), StringComparer.Ordinal);
+        (_before, _plan, _revision) = (before.WithoutWatch, plan, revision);
+        _known = new(_before.Problems.Select(KeyOf), StringComparer.Ordinal);
     }
 
     /// <value>The change is to end an outage, so its checks get the time to pass again.</value>
@@ -61,7 +61,7 @@ public sealed class ServiceWatch
     public IEnumerable<string> Reasons(ClusterView now)
     {
         ArgumentNullException.ThrowIfNull(now);
-        var problems = now.Problems.Where(problem => problem.Severity > ProblemSeverity.Info && !_known.Contains(KeyOf(problem)));
+        var problems = now.WithoutWatch.Problems.Where(problem => problem.Severity > ProblemSeverity.Info && !_known.Contains(KeyOf(problem)));
         string[] lost = _watch?.Missing is { IsLost: true } missing ? [missing.Text.ToString()] : [];
         return [.. problems.Take(MostReasons).Select(problem => problem.Message), .. lost, .. Warnings];
     }
@@ -71,6 +71,7 @@ public sealed class ServiceWatch
     public ServiceResult? Next(ClusterView now, TimeSpan age)
     {
         ArgumentNullException.ThrowIfNull(now);
+        now = now.WithoutWatch;
         if (age > Longest)
             return ServiceResult.Unknown;
         var silent = SilentIn(now);

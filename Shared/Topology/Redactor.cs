@@ -122,8 +122,12 @@ public sealed class Redactor
         d => d.Key is "reason" or "detail" or "error" or "result" || d.Value.AsSpan().ContainsAny(' ', '…') ? Clean(d.Value) : d.Value,
         StringComparer.Ordinal);
 
-    private CutOverReport? CleanCutOver(CutOverReport? report) =>
-        report is null ? null : report with { Differences = CleanEach(report.Differences), Obstacles = CleanEach(report.Obstacles) };
+    private CutOverReport? CleanCutOver(CutOverReport? report) => report is null ? null : report with
+    {
+        Differences = CleanEach(report.Differences),
+        Obstacles = CleanEach(report.Obstacles),
+        Watch = report.Watch is { } watch ? watch with { Fault = Clean(watch.Fault) } : null,
+    };
 
     private IReadOnlyList<string> CleanEach(IReadOnlyList<string> texts) => texts.Changed((text, _) => Clean(text));
 

@@ -7,6 +7,17 @@ namespace ClusterPortal.Client.Tests;
 public sealed class CutOverPanelTests : Circuit
 {
     [Fact]
+    public void A_watched_cluster_shows_its_owner_and_the_take_over_instead_of_quorum_and_moves()
+    {
+        Portal.Status = SamplesShapes.Watched() with { Cluster = Samples.Healthy().Cluster };
+        var page = Visit();
+        Assert.Matches("is on lb1\\. The previous software runs the cluster", page.Markup);
+        Assert.Matches("(?s)lb1.*active.*lb2.*backup", page.Find("#now").TextContent);
+        Assert.DoesNotMatch("quorum|votes|stopped", page.Find("#now").TextContent + page.Find(".figures").TextContent);
+        Assert.Equal("Take over…", page.Find("header.top button.primary").TextContent);
+    }
+
+    [Fact]
     public void Observing_nodes_show_their_findings_and_offer_the_import_and_the_take_over()
     {
         var found = new CutOverReport { Observing = true, Predecessors = ["keepalived"], Differences = ["a weight differs"] };

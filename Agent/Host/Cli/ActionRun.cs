@@ -80,7 +80,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         try
         {
             var (view, self) = ActionWatch.Look(_state, []);
-            return (ClusterView.Of(Members.WithEvents(view.Status)), self);
+            return (ClusterView.Of(Members.WithEvents(view.WithoutWatch.Status)), self);
         }
         catch (AgentException) when (!isNeeded)
         {

@@ -141,7 +141,15 @@ internal sealed class AgentDaemon : IAsyncDisposable
             _health.Follow(topology);
         else if (Memory is { IsStandalone: true, Keys: { } keys } && Observer.MayOpenPaths())
             _peers.ObserverPaths.Follow(topology, keys);
+        if (_loop.Current is null && Observer is { Observing: true, Released: false })
+            Watch(topology);
         _state.Board.Changed();
+    }
+
+    private void Watch(ClusterTopology topology)
+    {
+        _inspection.WatchPredecessor();
+        _health.TestVips(topology, WatchedVips.LongestFailover(topology));
     }
 
     private CommandTable Commands(NodeCommands here, StatusReporter status)
@@ -164,6 +172,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     {
         _peers.ObserverPaths.Dispose();
         _revisions.Resume();
+        _inspection.EndWatch();
         if (_state.Host.Watchdog is not null && Observer.Adoption is { DefersWatchdog: true })
             cutOver.ArmWatchdogLater(() => Replacement.Restart());
     }

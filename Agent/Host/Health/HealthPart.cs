@@ -8,6 +8,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux.Reach;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health;
@@ -34,7 +35,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
                     OwnAddresses = () => director.OwnAddresses,
                     SawServers = director.SeeTraffic,
                 },
-                Membership = () => state.Board.Latest,
+                Membership = () => state.Board.Latest ?? report().WithWatchedGroups(),
             };
         _ports = host.VipClient is null ? null : new(state.Node, host.State, state.Board, state.Log<PortWatch>());
         Unserved = new(peers.NewClient(), report, state.Board, state.Loop.Post, state.Log<UnservedGroups>())
@@ -76,6 +77,11 @@ internal sealed class HealthPart : IReportSource, IDisposable
         _ports?.Follow(topology);
         Unserved.Follow(topology);
     }
+
+    /// <summary>While the node observes, it runs no condition and no hook, and only tests the VIPs as a client.</summary>
+    /// <param name="longestFailover">Of the predecessor. A shorter silence fails no test.</param>
+    public void TestVips(ClusterTopology topology, TimeSpan longestFailover) =>
+        _verifier?.Follow(topology with { Timing = topology.Timing with { DeadtimeMs = (int)longestFailover.TotalMilliseconds } });
 
     public NodeReport AddTo(NodeReport report) => (_verifier?.AddTo(report) ?? report with { Observations = [] }) with
     {

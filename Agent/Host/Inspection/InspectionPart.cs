@@ -13,6 +13,8 @@ namespace ClusterPortal.Agent.Host.Inspection;
 internal sealed class InspectionPart(StatePart state, VipsPart vips, ResourcesPart resources, Director director, CutOverFile cutOver)
     : IReportSource, IDisposable
 {
+    private volatile PredecessorWatch? _watch;
+
     public MachineWatch Machine { get; } = new(state.Node, state.Host.Kernel,
         state.Host.Resolves is { } resolves ? new NameWatch(resolves) : null, state.Topology, state.Board.Changed)
     {
@@ -31,16 +33,26 @@ internal sealed class InspectionPart(StatePart state, VipsPart vips, ResourcesPa
 
     public IReadOnlyList<SupportFile> SupportFiles() => NodeFiles.Collect(state.Host.State.Path, state.Host.State.Secrets);
 
-    public NodeReport AddTo(NodeReport report) => report with
+    /// <summary>Calling it again changes nothing. One call at a time.</summary>
+    public void WatchPredecessor() => _watch ??= new(state, Observer);
+
+    public void EndWatch() => _watch?.Dispose();
+
+    public NodeReport AddTo(NodeReport report)
     {
-        Preflight = (state.Topology(), state.Board.Latest, state.Loop.Current) is ({ } topology, { Peers: var peers }, { } loop)
-            ? [.. Machine.Findings, Preflight.OfPorts(topology, peers, loop.PathWarnings)]
-            : [.. Machine.Findings.Where(finding => finding.Check != PreflightCheck.Daemons || !Observer.Observing)],
-        CutOver = Observer.Report,
-    };
+        var inspected = report with
+        {
+            Preflight = (state.Topology(), state.Board.Latest, state.Loop.Current) is ({ } topology, { Peers: var peers }, { } loop)
+                ? [.. Machine.Findings, Preflight.OfPorts(topology, peers, loop.PathWarnings)]
+                : [.. Machine.Findings.Where(finding => finding.Check != PreflightCheck.Daemons || !Observer.Observing)],
+            CutOver = Observer.Report,
+        };
+        return _watch?.AddTo(inspected) ?? inspected;
+    }
 
     public void Dispose()
     {
+        EndWatch();
         Observer.Dispose();
         Machine.Dispose();
     }

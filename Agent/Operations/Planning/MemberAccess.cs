@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Planning;
@@ -13,7 +14,8 @@ internal sealed class MemberAccess(ClusterStatus status, ClusterTopology topolog
     public bool CanStage => false;
 
     public Task<Situation> ReadAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(new Situation(status, topology, new Dictionary<long, ClusterTopology>(), _ => status.Cluster.Revision));
+        Task.FromResult(
+            new Situation(status.WithoutWatch(), topology, new Dictionary<long, ClusterTopology>(), _ => status.Cluster.Revision));
 
     /// <summary>An absent node is not taken for an older agent: clusters without a portal began with 0.4.0.</summary>
     public Task<PortalError?> RefusalAsync(ClusterTopology draft, CancellationToken cancellationToken) =>

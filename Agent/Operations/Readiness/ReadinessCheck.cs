@@ -39,6 +39,7 @@ public sealed class ReadinessCheck
     {
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(topology);
+        status = status.WithoutWatch();
         // The simulation starts whatever may start, but a group that every node reports as stopped is not protected by that.
         var view = ClusterView.Of(status);
         var allReport = view.Reports.Count == status.Nodes.Count;

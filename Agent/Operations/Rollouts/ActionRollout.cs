@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
 
@@ -57,7 +58,7 @@ internal sealed class ActionRollout(IActionHost host)
         var began = host.Elapsed;
         while (true)
         {
-            var now = await host.LookAsync();
+            var now = (await host.LookAsync()).WithoutWatch();
             var result = step.Next(now);
             if (result is not ActionStep.Waiting waiting)
                 return (result, now);

@@ -35,7 +35,7 @@ internal abstract class MemberHost(RolloutStart start) : IRolloutHost
         _topologyHash = held.Hash;
         var reports = Reports([.. _topology.Nodes.Select(node => node.Name).Where(Released.Contains)]);
         if (reports.Count > 0)
-            return ClusterView.Of(MemberStatus.Of(_topology, reports));
+            return ClusterView.Of(MemberStatus.Of(_topology, reports).WithoutWatch());
         return ClusterView.Of(_before with { Nodes = [.. _before.Nodes.Select(node => node with { Connected = false, Report = null })] });
     }
 

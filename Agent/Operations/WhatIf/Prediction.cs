@@ -41,6 +41,7 @@ public sealed class Prediction
     {
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(topology);
+        status = status.WithoutWatch();
         if (QuorumChange.Pending(status, topology) is { } change)
         {
             topology = change.InForce(topology);

@@ -54,7 +54,7 @@ internal static class Offers
             yield return new(OperationKind.Release, Group: name);
         if (row.Failures > 0 || row.State == GroupState.Blocked)
             yield return new(OperationKind.Cleanup, Group: name);
-        if (row.Nodes.Count > 0)
+        if (row.Nodes.Count > 0 && !view.IsObserved)
             yield return new(OperationKind.Restart, Group: name);
     }
 

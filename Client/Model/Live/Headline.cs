@@ -151,7 +151,8 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
     /// <summary>Empty where the verdict itself says what clients get, or nobody can know.</summary>
     private static string Clients(ClusterView view, IStringLocalizer words)
     {
-        if (view.Verdict is { Grade: "unknown" } or { Word: ProblemCode.Observing } || view.Verdict.Data.ContainsKey("ipvs")
+        var hasNoTests = view.IsObserved && !view.Reports.Any(Watching.HasWatch);
+        if (view.Verdict.Grade == "unknown" || hasNoTests || view.Verdict.Data.ContainsKey("ipvs")
             || (view.Problems.Any(IsGrave) && !view.Verdict.Data.ContainsKey("clients")))
             return "";
         if (LosesRequests(view))

@@ -20,7 +20,7 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
 
     public Phrase Heading()
     {
-        if (_view.Quorum is not { } quorum)
+        if (_view.IsObserved || _view.Quorum is not { } quorum)
             return new("Nav_Nodes");
         return new(_view.HasQuorum ? "Path_Quorum" : "Path_NoQuorum", ("votes", quorum.Votes), ("total", quorum.VotesTotal));
     }
@@ -35,16 +35,15 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
         var rate = services.Sum(service => service.Rate);
         var hasTraffic = rate > 0 && level >= ServiceLevel.Partial;
         var title = hasTraffic ? new Phrase("Path_Rate", ("n", Ages.Short((ulong)rate))) : new("Path_Clients");
-        var unheld = wanted.SelectMany(group => group.Addresses)
+        var unheld = wanted.Where(group => GroupRows.SeesAll(_view, group)).SelectMany(group => group.Addresses)
             .Where(vip => !_view.HoldersOf(vip).Any() && !_view.PendingAddresses.Contains(vip));
-        var knowsHolders = GroupRows.SeesAll(_view) && _view.Verdict.Word != ProblemCode.Observing;
         var state = new BoxState(Grades.Of(level), level switch
         {
             ServiceLevel.EstimatedDown => "Level_Down",
             ServiceLevel.Unmeasured => "Served_unverified",
             _ => "Level_" + level,
         });
-        return [new(ClientsKey, title, state, BoxSize.TwoLines) { Icon = "globe", Vips = knowsHolders ? [.. unheld] : [] }];
+        return [new(ClientsKey, title, state, BoxSize.TwoLines) { Icon = "globe", Vips = [.. unheld] }];
     }
 
     /// <summary>A node that is only a real server has its box among those.</summary>
@@ -59,6 +58,17 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
     private static bool HasVip(GroupView group) => group.Declared.Resources.Any(resource => resource is IpResource);
 
     private static bool Owns(string node, GroupView group) => group.Owners.Contains(node, StringComparer.Ordinal);
+
+    /// <summary>Whether the previous software would take over is not known for certain, so no node is called ready.</summary>
+    private static BoxState StateOfWatched(WatchReport watch, bool isActive)
+    {
+        if (watch.Fault is not null)
+            return new("warn", "Path_Unfit");
+        return new("good", isActive ? "Path_Active" : "Path_Backup");
+    }
+
+    private bool RunsTwice(GroupView group) =>
+        group is { Owners.Count: > 1, Declared.OnEveryMember: false } && !Watching.IsChanging(_view, group.Name);
 
     private PathBox Node(NodeStatus node)
     {
@@ -98,8 +108,10 @@ internal sealed class NodeBoxes(ClusterStatus status, DateTimeOffset now, List<P
 
     private BoxState StateAtRest(NodeStatus node, List<GroupView> groups, bool isActive)
     {
-        if (groups.Exists(group => group is { Owners.Count: > 1, Declared.OnEveryMember: false } && Owns(node.Name, group)))
+        if (groups.Exists(group => RunsTwice(group) && Owns(node.Name, group)))
             return new("bad", "Path_Twice");
+        if (_view.ReportOf(node.Name)?.CutOver?.Watch is { } watch)
+            return StateOfWatched(watch, isActive);
         var standing = NodeStanding.Of(status, node, now);
         if (standing.Grade != "good")
             return new(standing.Grade, "Node_" + standing.Word);

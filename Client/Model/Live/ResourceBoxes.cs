@@ -44,7 +44,7 @@ internal sealed class ResourceBoxes(ClusterStatus status, DateTimeOffset now)
 
     private PathBox Moving(GroupView group, ResourceRow row)
     {
-        var isUnseen = row.Node is null && !GroupRows.SeesAll(_view);
+        var isUnseen = row.Node is null && !GroupRows.SeesAll(_view, group);
         var state = isUnseen ? new("unknown", "Sign_unknown") : StateOf(group, row, copy: null);
         var box = Box(row.Declared, row.Declared.Name, state);
         return row.Node is null ? box : box with { Sources = [new(row.Node, FlowOf(state, row.Serves))] };
@@ -53,7 +53,7 @@ internal sealed class ResourceBoxes(ClusterStatus status, DateTimeOffset now)
     private PathBox Copy(GroupView group, ResourceRow row, string node)
     {
         var title = $"{row.Declared.Name} · {node}";
-        if (_view.ReportOf(node) is not { } report)
+        if (_view.ReportOf(node) is not { } report || (_view.IsObserved && group.Reports.Count == 0))
             return Box(row.Declared, title, new("unknown", "Sign_unknown")) with { Sources = [new(node, Flow.Idle)] };
         var copy = CopyView.On(_view, report).FirstOrDefault(one => one.Resource == row.Declared.Name);
         var state = StateOf(group, row, copy);
@@ -68,7 +68,7 @@ internal sealed class ResourceBoxes(ClusterStatus status, DateTimeOffset now)
             return new("warn", "Group_held");
         var name = row.Declared.Name;
         var isEnabled = group.IsWanted && group.Enabled.Resources.Any(resource => resource.Name == name);
-        var shouldRun = isEnabled && _view.Verdict.Word != ProblemCode.Observing;
+        var shouldRun = isEnabled && !_view.IsObserved;
         if (row.State == GroupState.Stopped && !shouldRun)
             return new("waiting", "Group_stopped");
         var reports = _view.ReportOf(row.Node ?? "")?.Resources ?? [];

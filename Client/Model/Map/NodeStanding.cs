@@ -11,7 +11,7 @@ public static class NodeStanding
         var view = ClusterView.Of(status, now);
         if (view.ReportOf(node.Name) is { } report)
             return OwnWord(report, status.Topology.Nodes.Any(one => one.Name == node.Name && one.OutOfService is not null));
-        if (view.IsSeenByPeers(node.Name))
+        if (view.IsSeenByPeers(node.Name) || (view.IsObserved && node.Enrolled))
             return ("warn", "agent-away");
         if (view.Problems.Any(problem => problem.Subject == node.Name && ProblemWords.IsPlannedAbsence(problem)))
             return ("warn", "away");

@@ -27,6 +27,8 @@ internal sealed partial class StatusView
 
     public IReadOnlyList<ClusterProblem> Problems => _view.Problems;
 
+    private bool KnowsMembers => _view.Reports.Count > 0 && !_view.IsObserved;
+
     public JsonArray Nodes() => new([.. _status.Nodes.Select(NodeRow)]);
 
     public JsonArray Groups() => new([.. _view.Groups.Select(GroupRow)]);
@@ -48,7 +50,7 @@ internal sealed partial class StatusView
         yield return $"Cluster {_status.Cluster.Name}, revision {_status.Cluster.Revision}: {title}";
         var state = move is null ? Wording.Sentence(Verdict) : $"Clients may get no answer until group {move.Group} has moved.";
         yield return Wording.CauseFirst(_view, state);
-        if (_view.Quorum is { } quorum)
+        if (_view is { IsObserved: false, Quorum: { } quorum })
         {
             yield return $"Quorum: {(quorum.Quorate ? "yes" : "NO")} ({quorum.Votes} of {quorum.VotesTotal} votes, "
                 + $"{quorum.VotesNeeded} needed). Coordinator: {(quorum.Quorate ? quorum.Coordinator : null) ?? "none"}.";
@@ -97,7 +99,8 @@ internal sealed partial class StatusView
             ["state"] = report?.Membership switch
             {
                 null when !node.Enrolled => "not-enrolled",
-                null => _view.IsSeenByPeers(node.Name) ? "not-reporting" : _view.Reports.Count > 0 ? "offline" : "unknown",
+                null => _view.IsSeenByPeers(node.Name) ? "not-reporting" : KnowsMembers ? "offline" : "unknown",
+                _ when report.IsObserving() => "observing",
                 { Quorate: false } => "no-quorum",
                 { Maintenance: true } => "maintenance",
                 _ when _view.Status.Topology.Nodes.Any(n => n.Name == node.Name && n.OutOfService is not null) => "out-of-service",
@@ -110,6 +113,9 @@ internal sealed partial class StatusView
         };
     }
 
+    private bool IsSeenEverywhere(GroupView group) =>
+        _view.IsObserved ? Watching.SeesAll(_view, group) : _view.Reports.Count == _status.Nodes.Count;
+
     private JsonObject GroupRow(GroupView group)
     {
         var (active, plan) = (group.Reports.Where(r => !r.Report.State.IsIdle()).ToList(), group.Plan);
@@ -121,7 +127,7 @@ internal sealed partial class StatusView
                 : group.Enabled.Disabled ? "disabled"
                 : group.Declared.Unmanaged == true ? "unmanaged"
                 : plan?.WaitingFor is not null ? "waiting"
-                : _view.Reports.Count == _status.Nodes.Count ? "stopped" : "unknown",
+                : IsSeenEverywhere(group) ? "stopped" : "unknown",
             ["nodes"] = new JsonArray([.. active.Select(g => JsonValue.Create(g.Node))]),
             ["addresses"] = new JsonArray([.. group.Declared.Resources.OfType<IpResource>().Select(ip => JsonValue.Create(ip.Address))]),
             ["reason"] = (plan is null ? null : PlacementWords.Wait(plan)) ?? (chosen is null ? null : Wording.Reason(chosen.Reason)),

@@ -90,5 +90,5 @@ public sealed class TrafficMeter
     /// <summary>A service without a group is served wherever its address is, or by every director if no group holds that.</summary>
     private static bool Owns(ClusterTopology topology, NodeReport report, VirtualService service) =>
         TrafficMarks.GroupOf(topology, service) is not { } group
-        || report.Runs(group.Name);
+        || report.WithWatchedGroups().Runs(group.Name);
 }

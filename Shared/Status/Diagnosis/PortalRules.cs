@@ -33,19 +33,6 @@ internal static class PortalRules
         : new(ProblemCode.WaitingForAgents, Warning, SubjectKind.Cluster, "", $"No node has an agent yet.",
             ProblemRemedies.InstallAgents(view.Status.Nodes is [var first, ..] ? first.Name : ""));
 
-    /// <summary>Null once the agents run the cluster. Voters without a predecessor may have quorum before that.</summary>
-    public static Finding? Observing(ClusterView view)
-    {
-        var observers = view.Reports.Where(r => r.IsObserving()).ToList();
-        var othersServe = !view.HasQuorum || observers.Exists(r => r.CutOver is { Predecessors.Count: > 0 } or { Groups.Count: > 0 });
-        return observers.Count > 0 && othersServe && view.Reports.All(r => r.Groups.All(g => g.State.IsIdle()))
-            ? new(ProblemCode.Observing, Warning, SubjectKind.Cluster, "",
-                $"The agents on {Names(observers.Select(r => r.Node))} only observe, so ClusterPortal does not fail over.",
-                ProblemRemedies.TakeOver)
-            { Nodes = observers.ConvertAll(r => r.Node), Action = new(OperationKind.TakeOver) }
-            : null;
-    }
-
     public static IEnumerable<Finding> Agents(ClusterView view)
     {
         var (status, members) = (view.Status, NodeRules.Partition(view));

@@ -52,9 +52,8 @@ internal sealed class ProblemList
         var revisions = PortalRules.UnknownRevisions(view);
         if (view.Reports.Count == 0)
             return revisions.Append(PortalRules.Silence(view));
-        // Other software serves, so a missing quorum or VIP is no outage, and nothing depends on the agents yet.
-        if (PortalRules.Observing(view) is { } observing)
-            return [.. revisions, observing, .. WarningRules.Of(view).Select(warning => warning with { Severity = ProblemSeverity.Info })];
+        if (view.IsObserved)
+            return revisions.Concat(WatchRules.Of(view));
         List<Finding> findings =
         [
             .. revisions, .. NodeRules.Of(view), .. WarningRules.Of(view), .. QuorumRules.Of(view), .. GroupRules.Of(view),

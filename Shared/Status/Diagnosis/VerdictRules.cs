@@ -17,7 +17,7 @@ internal static class VerdictRules
     /// </summary>
     private static readonly string[] Precedence =
     [
-        ProblemCode.RevisionUnknown, ProblemCode.WaitingForAgents, ProblemCode.ClusterSilent, ProblemCode.Observing,
+        ProblemCode.RevisionUnknown, ProblemCode.WaitingForAgents, ProblemCode.ClusterSilent,
         ProblemCode.AddressTwice, ProblemCode.GroupTwice, ProblemCode.NoQuorum, ProblemCode.AddressNowhere, ProblemCode.ServerLost,
         ProblemCode.NodeLost, PlannedAbsence, NodeFault, ProblemCode.NoCoordinator, ProblemCode.ServiceDead, ProblemCode.GroupBlocked,
         ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NotServed, ProblemCode.NodePartitioned,
@@ -33,7 +33,8 @@ internal static class VerdictRules
         ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
         ProblemCode.FewerDirectors,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
-        ProblemCode.NodeUnchecked, CertificateRules.Ending, ProblemCode.NotBalanced, StatusCheck.NoPing,
+        ProblemCode.NodeUnchecked, CertificateRules.Ending, ProblemCode.NotBalanced,
+        ProblemCode.CannotTakeOver, ProblemCode.FilesDiffer, ProblemCode.Observing, StatusCheck.NoPing,
     ];
 
     public static Verdict Of(ClusterView view)
@@ -159,7 +160,9 @@ internal static class VerdictRules
             ProblemCode.ClusterSilent when status.Nodes.Any(n => n.Report is not null) => (VerdictWord.Blind, []),
             ProblemCode.ClusterSilent or ProblemCode.WaitingForAgents => (ProblemCode.WaitingForAgents,
                 [("enrolled", Number(status.Nodes.Count(n => n.Enrolled))), ("total", Number(status.Nodes.Count))]),
-            ProblemCode.Observing or ProblemCode.NoAgent or ProblemCode.TableDrift => (problem.Code, [nodes]),
+            ProblemCode.Observing => (problem.Code, [nodes, .. WatchedOwners(view)]),
+            ProblemCode.AgentAway when view.IsObserved => Degraded(problem.Code, nodes, ("variant", "observer-away")),
+            ProblemCode.NoAgent or ProblemCode.TableDrift => (problem.Code, [nodes]),
             ProblemCode.GroupDown when Handovers.IsPassing(problem) => Degraded("moving", ("what", subject)),
             ProblemCode.AddressTwice => (problem.Code, [("address", data["address"]), nodes]),
             ProblemCode.NoQuorum => (problem.Code, [.. data.Select(d => (d.Key, d.Value))]),
@@ -196,6 +199,12 @@ internal static class VerdictRules
             _ when problem.SubjectKind is SubjectKind.Node or SubjectKind.Cluster => Degraded(problem.Code, nodes),
             _ => Degraded(problem.Code, ("what", subject), nodes),
         };
+    }
+
+    private static (string, string)[] WatchedOwners(ClusterView view)
+    {
+        var held = view.Groups.SelectMany(group => group.Addresses).Where(vip => view.HoldersOf(vip).Any()).ToList();
+        return held.Count == 0 ? [] : [("variant", "watched"), ("address", Some(held)), ("node", Names(held.SelectMany(view.HoldersOf)))];
     }
 
     private static bool AreOutOfService(ClusterStatus status, IReadOnlyList<string> nodes) =>

@@ -8,6 +8,22 @@ public static class SamplesShapes
 {
     public static ClusterStatus Pair() => Running(["lb1", "lb2"], [Floating(0)]);
 
+    /// <summary>The same under keepalived, with agents that observe.</summary>
+    public static ClusterStatus Watched() => With(Pair(), report => report with
+    {
+        Membership = new(),
+        Peers = [],
+        Groups = [],
+        Placement = [],
+        CutOver = new()
+        {
+            Observing = true,
+            Predecessors = ["keepalived"],
+            Groups = [.. report.Groups.Where(group => group.State == GroupState.Started).Select(group => group.Group)],
+            Watch = new() { Groups = report.Groups },
+        },
+    });
+
     /// <summary>A primary, a replica, and one that is behind.</summary>
     public static ClusterStatus Database()
     {

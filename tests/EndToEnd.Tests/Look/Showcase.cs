@@ -38,6 +38,7 @@ public static class Showcase
         portal.Others.AddRange(
             [Anycast(), Named(SamplesShapes.Pair(), "pair"), Named(SamplesShapes.Database(), "database"),
                 Named(SamplesShapes.Wide(), "wide"), Named(SamplesShapes.WebOnNfs(), "intranet"), Named(SamplesShapes.Machines(), "kvm")]);
+        portal.Others.Add(Named(SamplesShapes.Watched(), "watched"));
         portal.Others.Add(Acknowledged(Named(SamplesChecked.Pair(failing: "lb2"), "proxy")));
         portal.Defaults = new(["ops@example.net", "https://chat.example.net/***"], IsChinese: false, Version: 1);
         portal.History.AddRange([Check(7, EventKind.CheckFailed), Check(6.5, EventKind.CheckRecovered), Check(0.03, EventKind.CheckFailed)]);

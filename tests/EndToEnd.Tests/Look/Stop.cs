@@ -21,6 +21,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("map-split", "/clusters/split/map"),
         new("map-large", "/clusters/large/map"),
         new("map-pair", "/clusters/pair/map"),
+        new("map-watched", "/clusters/watched/map"),
         new("map-database", "/clusters/database/map"),
         new("map-nfs", "/clusters/intranet/map"),
         new("map-machines", "/clusters/kvm/map"),

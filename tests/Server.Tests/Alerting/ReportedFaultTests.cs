@@ -173,6 +173,7 @@ public sealed class ReportedFaultTests
         ("The node has lost its lease, which is the fault. PauseTests shows how a hold is told.", ["GroupReport: HoldRemainingMs"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),
         ("It concerns a failure that has not happened. Failover readiness lists it.", ["PlacementReport: Risk"]),
+        ("It counts only while other software runs the cluster. WatchedClusterTests shows that.", ["CutOverReport: Watch"]),
         ("The cut-over shows it, while the cluster has the problem observing.",
             ["CutOverReport: Predecessors Retired Groups PartialGroups Differences Obstacles"]),
     ];

@@ -169,7 +169,7 @@ internal static class RemedyCases
     public static IReadOnlyList<(string Lacks, string[] Codes)> NotSimulated { get; } =
     [
         ("the portal's database and connections", [RevisionUnknown, NodeWarning.Cloned, NodeWarning.ReportTrimmed]),
-        ("a predecessor to observe", [Observing, NodeObserving]),
+        ("a predecessor to observe", [Observing, NodeObserving, CannotTakeOver, FilesDiffer]),
         ("preflight checks, ping results and tests of fence devices", [HostUnready, PingGroupDown, FenceDeviceDown]),
         ("client tests", [NotServed, PartlyServed, LinkSilent, RoutesDiffer]),
         ("the monitors' details and history", [ResourceImpaired, NodeWarning.Flapping]),

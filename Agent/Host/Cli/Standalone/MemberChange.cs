@@ -54,7 +54,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         }
 
         Refuse(commit.Obstacle(draft, IsDryRun ? null : Without));
-        var status = members.WithEvents(MemberStatus.Of(Secrets.Hide(held.Topology), commit.Reports));
+        var status = members.WithEvents(MemberStatus.Of(Secrets.Hide(held.Topology), commit.Reports).WithoutWatch());
         var plan = await PlanAsync(status, draft, warnings, cancel);
         Refuse(plan.Refusal);
         var obstructed = ShownPlan.OnNode(plan).WithObstacles();

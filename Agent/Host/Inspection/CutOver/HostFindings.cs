@@ -18,18 +18,14 @@ namespace ClusterPortal.Agent.Host.Inspection.CutOver;
 internal sealed class HostFindings
 {
     private readonly IKernel _kernel;
-    private readonly List<InterfaceAddress> _addresses;
-    private readonly HashSet<string> _silent;
+    private readonly HostAddresses _addresses;
 
     /// <exception cref="KernelException">The host cannot be read.</exception>
     public HostFindings(ClusterTopology topology, KindSurroundings around, bool hasPacemaker, CancellationToken cancellation)
     {
         var (node, kernel) = (around.Node, around.Kernel);
         (Topology, _kernel) = (topology, kernel);
-        var links = kernel.Links.List();
-        _addresses = [.. kernel.Addresses.List().Where(a => !links.Any(l => l.Loopback && l.Name == a.Interface))];
-        _silent = links.Where(l => l.HardwareAddress.GetAddressBytes().Length != 6 || l.Name.StartsWith("dummy", StringComparison.Ordinal))
-            .Select(l => l.Name).ToHashSet(StringComparer.Ordinal);
+        _addresses = new(kernel);
         foreach (var group in topology.Groups)
         {
             var isUnderPacemaker = hasPacemaker && group.Resources.Any(resource => resource is OcfResource { Coordinated: true }
@@ -95,12 +91,10 @@ internal sealed class HostFindings
         return any || addresses.Count > 0 ? new FoundGroup(group, addresses, missing) : null;
     }
 
-    // On a tunnel or dummy interface the VIP belongs to a real server, unless the topology wants it there.
     private List<InterfaceAddress> Locate(ResolvedAddress place)
     {
         var (address, wanted) = (IPAddress.Parse(place.Resource.Address), place.Address);
-        var set =
-            _addresses.FindAll(a => a.Address.Equals(address) && (a.Interface == wanted?.Interface || !_silent.Contains(a.Interface)));
+        var set = _addresses.Of(place);
         foreach (var other in set.Where(a =>
             wanted is not null && (a.Interface, a.PrefixLength) != (wanted.Interface, wanted.PrefixLength)))
         {
@@ -117,9 +111,9 @@ internal sealed class HostFindings
         var known = Topology.Groups.SelectMany(g => g.Resources.OfType<IpResource>()).Select(r => r.Address)
             .Concat(Topology.Nodes.SelectMany(n => n.Addresses).Select(a => a.Address))
             .Select(text => IPAddress.TryParse(text, out var address) ? address : IPAddress.None).ToHashSet();
-        return _addresses.Where(a => a.Address.AddressFamily == AddressFamily.InterNetwork)
+        return _addresses.All.Where(a => a.Address.AddressFamily == AddressFamily.InterNetwork)
             .GroupBy(a => a.Interface, StringComparer.Ordinal).SelectMany(same => same.Skip(1))
-            .Concat(_addresses.Where(a => a.PrefixLength == 128)).Where(a => !known.Contains(a.Address))
+            .Concat(_addresses.All.Where(a => a.PrefixLength == 128)).Where(a => !known.Contains(a.Address))
             .Select(a => (Sentence)$"{a.Address} on {a.Interface} is not in the topology. If it is a VIP, it will no longer fail over.");
     }
 

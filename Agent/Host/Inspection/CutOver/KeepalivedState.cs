@@ -10,14 +10,27 @@ internal static class KeepalivedState
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Two questions at once would read each other's half-written file.</summary>
+    private static readonly Lock Asking = new();
+
     /// <summary>Null: keepalived does not run.</summary>
     public static List<string>? Masters()
     {
-        var all = PredecessorProcess.All().FindAll(process => process.Program == PredecessorProcess.Keepalived);
+        var all = Processes();
+        return all is [] ? null : [.. Dumps(all).SelectMany(VrrpRoles.Masters)];
+    }
+
+    public static List<string> Faulty() => [.. Dumps(Processes()).SelectMany(VrrpRoles.Faulty).Distinct(StringComparer.Ordinal)];
+
+    private static List<PredecessorProcess> Processes() =>
+        PredecessorProcess.All().FindAll(process => process.Program == PredecessorProcess.Keepalived);
+
+    private static List<string[]> Dumps(List<PredecessorProcess> all)
+    {
         // One that has no child yet may not handle the signal yet.
-        return all is [] ? null
-            : [.. all.Where(p => all.Exists(child => child.Parent == p.Id) && !all.Exists(parent => parent.Id == p.Parent))
-                .SelectMany(parent => VrrpRoles.Masters(Dump(parent.Id).Split('\n')))];
+        var parents = all.Where(p => all.Exists(child => child.Parent == p.Id) && !all.Exists(parent => parent.Id == p.Parent));
+        lock (Asking)
+            return [.. parents.Select(parent => Dump(parent.Id).Split('\n'))];
     }
 
     private static string Dump(int process)

@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Remedies;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
@@ -120,7 +121,8 @@ public sealed partial class PortalLink(
         Connected = true;
         // A backlog of events is read from the disk. If that hangs, a lost connection must still be made again.
         var token = lost.Token;
-        var first = await Task.WhenAny(ReportAsync(connection, pacer, token), Task.Run(() => SendEventsAsync(connection, token), token));
+        var reporting = ReportAsync(connection, pacer, welcome.TakesWatch, token);
+        var first = await Task.WhenAny(reporting, Task.Run(() => SendEventsAsync(connection, token), token));
         await lost.CancelAsync();
         await first;
     }
@@ -147,12 +149,12 @@ public sealed partial class PortalLink(
         duties.Judged(new Core.Model.PortalAccepted());
     }
 
-    private async Task ReportAsync(HubConnection connection, ReportPacer pacer, CancellationToken cancellationToken)
+    private async Task ReportAsync(HubConnection connection, ReportPacer pacer, bool sendsWatch, CancellationToken cancellationToken)
     {
         var (splitter, began, reportedAt) = (new ReportSplitter(), time.GetTimestamp(), time.GetTimestamp());
         while (true)
         {
-            var whole = duties.Status.Report();
+            var whole = sendsWatch ? duties.Status.Report() : duties.Status.Report().WithoutWatch();
             var turn = pacer.Next(whole, time.GetElapsedTime(began));
             if (turn is ReportTurn.Alive)
                 await Answered(connection.SendAsync(nameof(IAgentHub.Alive), cancellationToken));

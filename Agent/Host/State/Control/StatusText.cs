@@ -21,7 +21,7 @@ internal static class StatusText
         Line(text, "agent", $"{report.AgentVersion}, up {TimeSpan.FromMilliseconds(report.UptimeMs):d\\.hh\\:mm\\:ss}, revision {report.RevisionNumber}");
         Line(text, "portal", portal);
         if (report.CutOver is { Observing: true } observed)
-            return Observing(text, observed, report.Warnings);
+            return Observing(text, observed, report, view);
         if (view?.Status.Topology.Nodes.All(node => node.Name != report.Node) == true)
             Line(text, "mode", "not a node of this revision: run status on a member to see the cluster");
         Line(text, "partition", $"{string.Join(' ', membership.Partition)} ({membership.Votes} of {membership.VotesTotal} votes, {membership.VotesNeeded} needed: partition {(membership.Quorate ? "with" : "WITHOUT")} quorum)");
@@ -39,10 +39,7 @@ internal static class StatusText
             Line(text, name, value);
         foreach (var address in report.Addresses)
             Line(text, "address", $"{address.Address} on {address.Interface ?? "?"}: {(address.Set ? "set" : "not set")}, gate {(address.GateOpen ? "open" : "closed")}");
-        foreach (var check in report.Checks.OrderBy(check => check.State == CheckState.Up).Take(MostChecks))
-            Line(text, "check", $"{check.Service} {check.RealServer} {check.State.ToString().ToLowerInvariant()}: {check.Detail}");
-        if (report.Checks.Count > MostChecks)
-            Line(text, "check", $"and {report.Checks.Count - MostChecks} more: status --json has all");
+        Checks(text, report);
         foreach (var peering in report.Routing?.Peerings ?? [])
             Line(text, "peering", $"{peering.Name} with {peering.Neighbour}: {peering.State}, BFD {peering.Bfd ?? "off"}");
         foreach (var cloud in report.Cloud ?? [])
@@ -67,6 +64,14 @@ internal static class StatusText
         return text.ToString();
     }
 
+    private static void Checks(StringBuilder text, NodeReport report)
+    {
+        foreach (var check in report.Checks.OrderBy(check => check.State == CheckState.Up).Take(MostChecks))
+            Line(text, "check", $"{check.Service} {check.RealServer} {check.State.ToString().ToLowerInvariant()}: {check.Detail}");
+        if (report.Checks.Count > MostChecks)
+            Line(text, "check", $"and {report.Checks.Count - MostChecks} more: status --json has all");
+    }
+
     private static string WithoutLease(NodeReport report)
     {
         if (report.Groups.Any(Holds.IsHeld))
@@ -77,13 +82,13 @@ internal static class StatusText
     private static IEnumerable<(string, string)> Copies(ClusterView view) =>
         CopyWords.Copies(view).Select(copy => ("copy", copy)).Concat(CopyWords.Attributes(view).Select(one => ("attribute", one)));
 
-    private static string Observing(StringBuilder text, CutOverReport report, IReadOnlyList<string> warnings)
+    private static string Observing(StringBuilder text, CutOverReport found, NodeReport report, ClusterView? view)
     {
         Line(text, "mode", "observing: the agent changes nothing until take-over or online");
         (string Name, IReadOnlyList<string> Values)[] rows =
         [
-            ("predecessor", report.Predecessors), ("retired", report.Retired), ("found", report.Groups),
-            ("obstacle", report.Obstacles), ("differs", report.Differences), ("warning", warnings),
+            ("predecessor", found.Predecessors), ("retired", found.Retired), ("found", found.Groups),
+            ("obstacle", found.Obstacles), ("differs", found.Differences), ("warning", report.Warnings),
         ];
         foreach (var (name, values) in rows)
         {
@@ -91,6 +96,9 @@ internal static class StatusText
                 Line(text, name, value);
         }
 
+        foreach (var (name, value) in view is { IsObserved: true } ? WatchText.Of(view) : [])
+            Line(text, name, value);
+        Checks(text, report);
         return text.ToString();
     }
 

@@ -1,0 +1,131 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Remedies;
+using static ClusterPortal.Shared.Contracts.ProblemSeverity;
+using static ClusterPortal.Shared.Status.Diagnosis.Finding;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>
+/// The problems of a cluster that other software runs. Nothing depends on the agents yet, so their quorum and their warnings are none.
+/// </summary>
+internal static class WatchRules
+{
+    private const int MostSettings = 10;
+
+    public static IEnumerable<Finding> Of(ClusterView view) =>
+    [
+        Observing(view),
+        .. view.Groups.Where(group => group.IsWanted && !Watching.IsChanging(view, group.Name)).SelectMany(group => Vips(view, group)),
+        .. Services(view),
+        .. SilentNodes(view),
+        .. view.Reports.SelectMany(Faults),
+        .. UnequalSettings(view).Take(MostSettings),
+        .. WarningRules.Of(view).Select(warning => warning with { Severity = Info }),
+    ];
+
+    /// <summary>The problems with this code are still looked for while the agents observe.</summary>
+    public static bool Finds(string code) => code is ProblemCode.AddressTwice or ProblemCode.AddressNowhere or ProblemCode.NotServed
+        or ProblemCode.ServiceDead or ProblemCode.ServerDown or ProblemCode.AgentAway or ProblemCode.CannotTakeOver
+        or ProblemCode.FilesDiffer;
+
+    private static Finding Observing(ClusterView view)
+    {
+        var observers = view.Reports.Where(report => report.IsObserving()).Select(report => report.Node).ToList();
+        return new(ProblemCode.Observing, Warning, SubjectKind.Cluster, "",
+            $"The agents on {Names(observers)} only observe, so ClusterPortal does not fail over.", ProblemRemedies.TakeOver)
+        {
+            Nodes = observers,
+            Action = new(OperationKind.TakeOver),
+        };
+    }
+
+    private static IEnumerable<Finding> Vips(ClusterView view, GroupView group)
+    {
+        var shared = group.Addresses.FirstOrDefault(vip => view.HoldersOf(vip).Skip(1).Any());
+        if (shared is not null && !group.Declared.OnEveryMember)
+            yield return Twice(view, group, shared);
+        var missing = group.Addresses.Where(vip => !view.HoldersOf(vip).Any() && HasServed(view, vip)).ToList();
+        if (missing.Count > 0 && Watching.SeesAll(view, group))
+            yield return Nowhere(group, missing);
+    }
+
+    private static Finding Twice(ClusterView view, GroupView group, string vip)
+    {
+        var holders = view.HoldersOf(vip).ToList();
+        return new(ProblemCode.AddressTwice, Critical, SubjectKind.Group, group.Name,
+            $"{vip} is held by {Names(holders)} (split-brain).", ProblemRemedies.ReconnectPredecessors)
+        {
+            Nodes = holders,
+            Data = [("address", vip)],
+            Suspects = [ProblemCode.FilesDiffer, .. holders.SelectMany(node => Keys(node, ProblemCode.CannotTakeOver))],
+        };
+    }
+
+    private static Finding Nowhere(GroupView group, List<string> vips) =>
+        new(ProblemCode.AddressNowhere, Critical, SubjectKind.Group, group.Name,
+            $"No node holds {Some(vips)} of group {group.Name}.", ProblemRemedies.CheckPredecessors)
+        {
+            Data = [("address", vips[0])],
+            Suspects = [.. group.Reports.SelectMany(on => Keys(on.Node, ProblemCode.CannotTakeOver))],
+        };
+
+    /// <summary>A VIP that was only added to the topology is unknown to the previous software, and has no clients.</summary>
+    private static bool HasServed(ClusterView view, string vip)
+    {
+        var former = view.Reports.SelectMany(report => report.CutOver?.Watch?.FormerAddresses ?? []);
+        var answered = view.Observers.SelectMany(report => report.Observations ?? []).Where(test => test.Worked);
+        return former.Concat(answered.SelectMany(test => test.Addresses)).Contains(vip, StringComparer.Ordinal);
+    }
+
+    /// <summary>ldirectord fills the table only after the VIP has arrived. An observer carries out no action.</summary>
+    private static IEnumerable<Finding> Services(ClusterView view)
+    {
+        var moving = view.Groups.Where(group => Watching.IsChanging(view, group.Name))
+            .SelectMany(group => IpvsCompiler.ServicesOf(view.Status.Topology, group.Enabled))
+            .Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
+        return ServiceRules.Of(view).Where(IsLasting).Select(finding => finding with { Action = null });
+
+        bool IsLasting(Finding finding) => finding.Code switch
+        {
+            ProblemCode.ServiceDead => finding.Severity == Critical && !moving.Contains(finding.Subject),
+            ProblemCode.ServerDown => true,
+            _ => false,
+        };
+    }
+
+    /// <summary>Only a portal can tell. Observers send no heartbeats, and often cannot ask each other.</summary>
+    private static IEnumerable<Finding> SilentNodes(ClusterView view) =>
+        from node in view.Status.Nodes
+        where view.Status.SeenFrom is null && node.Enrolled && !view.IsReporting(node.Name)
+        select new Finding(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
+            $"The agent on {node.Name} does not report, so the state of that node is unknown.", ProblemRemedies.AskAgent(node.Name))
+        {
+            Since = node.ReportedAt,
+        };
+
+    private static IEnumerable<Finding> Faults(NodeReport report)
+    {
+        if (report.CutOver?.Watch?.Fault is not { } fault)
+            yield break;
+        yield return new(ProblemCode.CannotTakeOver, Warning, SubjectKind.Node, report.Node,
+            $"{report.Node} cannot take over: {Sentence.Reported(fault)}.", ProblemRemedies.RepairPredecessor(report.Node));
+    }
+
+    private static IEnumerable<Finding> UnequalSettings(ClusterView view)
+    {
+        var settings = view.Reports.SelectMany(report => report.CutOver?.Watch?.Settings ?? [], (report, one) => (report.Node, Its: one));
+        foreach (var alike in settings.GroupBy(found => (found.Its.Name, found.Its.KeyId)))
+        {
+            if (!alike.DistinctBy(found => found.Its.Digest, StringComparer.Ordinal).Skip(1).Any())
+                continue;
+            var places = Some(alike.Select(found => $"{found.Node}:{found.Its.Place}"));
+            yield return new(ProblemCode.FilesDiffer, Warning, SubjectKind.Cluster, "",
+                $"The nodes' files differ in {alike.Key.Name}: {places}.", ProblemRemedies.AlignFiles)
+            {
+                Item = alike.Key.Name,
+                Nodes = [.. alike.Select(found => found.Node)],
+            };
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System.Text.Json;
+using ClusterPortal.Agent.Operations.Readiness;
+using ClusterPortal.Server.Alerts;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Alerting;
+
+/// <summary>keepalived runs lb1 and lb2, and the agents observe.</summary>
+public sealed class WatchedClusterTests
+{
+    private const string Vip = "192.0.2.100";
+
+    private static readonly ClusterTopology Pair = Samples.Topology("web") with { Nodes = [.. Samples.Topology("web").Nodes.Take(2)] };
+    private static readonly VirtualService Http = Pair.VirtualServices[0];
+    private static readonly ClusterStatus Calm = Watched("lb1");
+    private static readonly ClusterStatus Vacant = Told(Watched(), "lb1", watch => watch with { FormerAddresses = [Vip] });
+
+    [Fact]
+    public void The_master_is_the_owner_and_nothing_is_an_alert()
+    {
+        var view = ClusterView.Of(Calm);
+        Assert.Equal(["lb1"], view.Group("vip")!.Owners);
+        Assert.Equal(("observing", "lb1"), (view.Verdict.Word, view.Verdict.Data["node"]));
+        Assert.Equal("lb1", Assert.Single(view.Services).Director!.Node);
+        Assert.Empty(Faults(Calm));
+    }
+
+    [Fact]
+    public void Two_masters_and_no_master_are_alerts_once_a_failover_would_be_over()
+    {
+        Assert.Equal(["address-twice vip"], Faults(Watched("lb1", "lb2")));
+        Assert.Equal(["address-nowhere vip"], Faults(Vacant));
+        Assert.Empty(Faults(Changing(Watched("lb1", "lb2"), "lb2")));
+        Assert.Empty(Faults(Changing(Vacant, "lb1")));
+    }
+
+    [Fact]
+    public void A_VIP_that_has_never_served_is_no_outage() => Assert.Empty(Faults(Watched()));
+
+    [Fact]
+    public void A_silent_node_is_neither_master_nor_known_to_lack_the_VIP()
+    {
+        var silent = Told(Calm, "lb2", watch => watch with { FormerAddresses = [Vip] }).WithNode("lb1", n => n with { Connected = false });
+        Assert.Empty(ClusterView.Of(silent).Group("vip")!.Owners);
+        Assert.Equal(["agent-away lb1"], Faults(silent));
+    }
+
+    [Fact]
+    public void An_older_agent_may_hold_the_VIP() => Assert.Empty(Faults(Vacant.With("lb2", report => report.WithoutWatch())));
+
+    [Fact]
+    public void The_masters_table_shows_dead_servers_and_services()
+    {
+        Assert.Equal(["server-down 192.0.2.21:80"], Faults(Calm.With("lb1", r => r.Directing(Http, "192.0.2.21:80"))));
+        Assert.Empty(Faults(Calm.With("lb2", r => r.Directing(Http, "192.0.2.21:80"))));
+        var dead = Calm.With("lb1", r => r.Directing(Http, "192.0.2.21:80", "192.0.2.22:80"));
+        Assert.Contains("service-dead http", Faults(dead));
+        Assert.All(ClusterView.Of(dead).Problems.Where(p => p.Code != ProblemCode.Observing), p => Assert.Null(p.Remedy.Action));
+    }
+
+    [Fact]
+    public void A_table_that_ldirectord_has_yet_to_fill_is_no_outage()
+    {
+        var empty = Calm.With("lb1", r => r with { Table = new() { Kind = TableKind.Kernel }, Checks = [] });
+        Assert.Empty(Faults(Changing(empty, "lb1")));
+        Assert.Equal(["service-dead http"], Faults(empty));
+    }
+
+    [Fact]
+    public void A_VIP_that_stops_answering_the_standby_is_not_served()
+    {
+        VipObservation lost = new("vip", ClientTest.Neighbour, ObservationState.Failed) { Addresses = [Vip], Worked = true, Detail = "no" };
+        Assert.Equal(["not-served vip"], Faults(Calm.With("lb2", r => r with { Observations = [lost] })));
+    }
+
+    [Fact]
+    public void A_dead_standby_and_unequal_files_are_alerts()
+    {
+        Assert.Equal(["cannot-take-over lb2"], Faults(Told(Calm, "lb2", watch => watch with { Fault = "keepalived does not run" })));
+        var first = Told(Calm, "lb1", watch => watch with { Settings = [new("auth_pass", "/a.conf:3", KeyId: 1, "aa")] });
+        Assert.Equal(["files-differ "], Faults(WithSecond(keyId: 1, "bb")));
+        Assert.Empty(Faults(WithSecond(keyId: 1, "aa")));
+        Assert.Empty(Faults(WithSecond(keyId: 2, "bb")));
+
+        ClusterStatus WithSecond(int keyId, string digest) =>
+            Told(first, "lb2", watch => watch with { Settings = [new("auth_pass", "/b.conf:4", keyId, digest)] });
+    }
+
+    [Fact]
+    public void A_split_brain_is_not_resolved_by_silence_or_by_an_agents_restart()
+    {
+        var twice = Watched("lb1", "lb2");
+        var alert = Assert.Single(AlertConditions.Of(twice, Pictures.Now, 45));
+        Assert.False(AlertRecovery.IsShown(alert, twice.WithNode("lb2", n => n with { Connected = false }), Pictures.Now));
+        Assert.False(AlertRecovery.IsShown(alert, Changing(twice, "lb2"), Pictures.Now));
+        Assert.True(AlertRecovery.IsShown(alert, Calm, Pictures.Now));
+    }
+
+    [Fact]
+    public void Plans_and_readiness_do_not_count_what_the_predecessor_runs()
+    {
+        Assert.Empty(ClusterView.Of(Calm).WithoutWatch.Group("vip")!.Owners);
+        Assert.Equal(Readiness(Calm.WithoutWatch()), Readiness(Calm));
+
+        static string Readiness(ClusterStatus status) => JsonSerializer.Serialize(ReadinessCheck.Of(status, Pair).Risks);
+    }
+
+    [Fact]
+    public void Beside_agents_that_run_groups_an_observer_owns_nothing()
+    {
+        var joined = Watched("lb2").With("lb1", _ => Pictures.Report(Pair, "lb1", owner: "lb1").Serving());
+        Assert.Equal(["lb1"], ClusterView.Of(joined).Group("vip")!.Owners);
+    }
+
+    private static ClusterStatus Watched(params string[] masters) => Pair.Nodes.Select(node => node.Name).Aggregate(
+        Pictures.Healthy(Pair, "lb1"), (status, node) => status.With(node, report => Observer(report, masters.Contains(node))));
+
+    private static NodeReport Observer(NodeReport report, bool isMaster) => report.Directing(Http) with
+    {
+        Membership = new(),
+        Peers = [],
+        Groups = [],
+        Addresses = [new() { Address = Vip, Set = isMaster, GateOpen = isMaster }],
+        CutOver = new()
+        {
+            Observing = true,
+            Predecessors = ["keepalived"],
+            Watch = new() { Groups = [new() { Group = "vip", State = isMaster ? GroupState.Started : GroupState.Stopped }] },
+        },
+    };
+
+    private static ClusterStatus Told(ClusterStatus status, string node, Func<WatchReport, WatchReport> change) =>
+        status.With(node, report => report with { CutOver = report.CutOver! with { Watch = change(report.CutOver.Watch!) } });
+
+    private static ClusterStatus Changing(ClusterStatus status, string node) =>
+        Told(status, node, watch => watch with { Changing = ["vip"] });
+
+    private static List<string> Faults(ClusterStatus status) =>
+        [.. AlertConditions.Of(status, Pictures.Now, 45).Select(alert => $"{alert.Kind} {alert.Subject}")];
+}
