@@ -61,7 +61,8 @@ public sealed class ServiceWatch
     public IEnumerable<string> Reasons(ClusterView now)
     {
         ArgumentNullException.ThrowIfNull(now);
-        var problems = now.WithoutWatch.Problems.Where(problem => problem.Severity > ProblemSeverity.Info && !_known.Contains(KeyOf(problem)));
+        now = now.WithoutWatch;
+        var problems = now.Problems.Where(problem => problem.Severity > ProblemSeverity.Info && !_known.Contains(KeyOf(problem)));
         string[] lost = _watch?.Missing is { IsLost: true } missing ? [missing.Text.ToString()] : [];
         return [.. problems.Take(MostReasons).Select(problem => problem.Message), .. lost, .. Warnings];
     }

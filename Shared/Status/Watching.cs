@@ -46,7 +46,7 @@ internal static class Watching
     public static bool IsChanging(ClusterView view, string group) =>
         view.Reports.Any(report => report.CutOver?.Watch?.Changing.Contains(group, StringComparer.Ordinal) == true);
 
-    /// <summary>Every node that may run the group says whether it does. A silent node, or an agent before 0.7.0, may hold its VIPs.</summary>
+    /// <summary>Each node that may run the group says if it does. A silent node, or an agent before 0.7.0, may hold its VIPs.</summary>
     public static bool SeesAll(ClusterView view, GroupView group)
     {
         var topology = view.Status.Topology;

@@ -87,6 +87,32 @@ public sealed class PortalLinkTests : IDisposable
         await link.WaitAsync(Patience);
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task Only_a_portal_that_asks_for_them_gets_an_observers_VIPs(bool takesWatch, int vips)
+    {
+        await using var portal = Portal("p", takesWatch);
+        var address = PortalAddress.Parse(portal.Address);
+        var state = StateDirectory.Open(_folder["a"]);
+        var identity = await Enrolment.EnrollAsync(state, address, "once", "a", "agent", CancellationToken.None);
+        using var key = state.ReadKey()!;
+        using var events = new EventLog(
+            () => EventSpool.Open(state.EventsFolder), new(TimeProvider.System), TimeProvider.System, NullLogger<EventLog>.Instance);
+        events.Open();
+        var duties = new Duties { CutOver = new() { Observing = true, Watch = new() } };
+        using var end = new CancellationTokenSource();
+        var link = new PortalLink(identity, address, key, events, duties.All, NullLoggerFactory.Instance, TimeProvider.System)
+            .RunAsync(end.Token);
+
+        Assert.True(portal.Reports.TryTake(out var report, Patience));
+        Assert.Equal(vips, report!["addresses"]!.AsArray().Count);
+        Assert.Equal(takesWatch, report["cutOver"]!["watch"] is not null);
+
+        await end.CancelAsync();
+        await link.WaitAsync(Patience);
+    }
+
     [Fact]
     public async Task It_comes_back_when_the_portal_does()
     {
@@ -168,10 +194,10 @@ public sealed class PortalLinkTests : IDisposable
         Assert.True(loggers.CreateLogger<PortalLink>().IsEnabled(LogLevel.Warning));
     }
 
-    private FakePortal Portal(string name) => new(_folder[name])
+    private FakePortal Portal(string name, bool takesWatch = false) => new(_folder[name])
     {
         Enrolled = new EnrollResponse(_agentId, _samples.ClusterId, "lab", "a", _samples.Identity().PortalKey, Samples.Keys()),
-        Welcome = new AgentWelcome("lab", "a", Samples.Keys(), _samples.Revision(), 0),
+        Welcome = new AgentWelcome("lab", "a", Samples.Keys(), _samples.Revision(), 0) { TakesWatch = takesWatch },
     };
 
     private sealed class Duties : IStatusSource, IRevisionReceiver, ICommandExecutor
@@ -183,6 +209,8 @@ public sealed class PortalLinkTests : IDisposable
         public KeyRing? Keys { get; private set; }
 
         public Action? BeforeHello { get; init; }
+
+        public CutOverReport? CutOver { get; init; }
 
         public AgentHello Hello()
         {
@@ -196,7 +224,16 @@ public sealed class PortalLinkTests : IDisposable
 
         public Task<CommandResult> ExecuteAsync(AgentCommand command) => Task.FromResult(new CommandResult(true));
 
-        public NodeReport Report() => new() { Node = "a", Incarnation = "2", Sequence = 1, At = DateTimeOffset.UnixEpoch, AgentVersion = "1" };
+        public NodeReport Report() => new()
+        {
+            Node = "a",
+            Incarnation = "2",
+            Sequence = 1,
+            At = DateTimeOffset.UnixEpoch,
+            AgentVersion = "1",
+            Addresses = [new() { Address = "192.0.2.100", Set = true, GateOpen = true }],
+            CutOver = CutOver,
+        };
 
         public Task WaitForChangeAsync(TimeSpan longest, CancellationToken cancellationToken) => Task.Delay(longest, cancellationToken);
     }

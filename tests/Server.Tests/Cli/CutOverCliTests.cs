@@ -36,6 +36,10 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             Assert.Contains("keepalived1.conf", report, StringComparison.Ordinal);
             Assert.DoesNotContain(Password, report, StringComparison.Ordinal);
             await cluster.UntilAsync(s => s.Nodes.All(n => n.Report?.RevisionNumber == 2), "the agents hold the import");
+            await cluster.UntilAsync(s => s.Verdict is { Word: "observing" } && s.Verdict.Data.ContainsKey("node"), "the master is known");
+            var status = await _user.OkAsync("status");
+            Assert.Contains(" is on a. The previous software runs the cluster", status, StringComparison.Ordinal);
+            Assert.DoesNotMatch("(?i)quorum|stopped", status);
 
             Assert.Contains("runs on a.", await _user.OkAsync("take-over", "--allow", "none"), StringComparison.Ordinal);
             await cluster.UntilAsync(s => RealCluster.Runs(s, "a", s.Topology.Groups[0].Name), "a runs the group");
