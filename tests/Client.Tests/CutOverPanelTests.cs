@@ -13,7 +13,7 @@ public sealed class CutOverPanelTests : Circuit
         var page = Visit();
         Assert.Matches("is on lb1\\. The previous software runs the cluster", page.Markup);
         Assert.Matches("(?s)lb1.*active.*lb2.*backup", page.Find("#now").TextContent);
-        Assert.DoesNotMatch("quorum|votes|stopped", page.Find("#now").TextContent + page.Find(".figures").TextContent);
+        Assert.DoesNotMatch("quorum|votes|stopped|unknown|Heartbeats", page.Find("#now").TextContent + page.Find(".figures").TextContent);
         Assert.Equal("Take over…", page.Find("header.top button.primary").TextContent);
     }
 

@@ -20,7 +20,7 @@ public static class SamplesShapes
             Observing = true,
             Predecessors = ["keepalived"],
             Groups = [.. report.Groups.Where(group => group.State == GroupState.Started).Select(group => group.Group)],
-            Watch = new() { Groups = report.Groups },
+            Watch = new() { Groups = [report.Groups is [var running] ? running : new() { Group = Floating(0).Name }] },
         },
     });
 
