@@ -10,7 +10,7 @@ public static class NodeStanding
     {
         var view = ClusterView.Of(status, now);
         if (view.ReportOf(node.Name) is { } report)
-            return OwnWord(report, status.Topology.Nodes.Any(one => one.Name == node.Name && one.OutOfService is not null));
+            return OwnWord(view, report);
         if (view.IsSeenByPeers(node.Name) || (view.IsObserved && node.Enrolled))
             return ("warn", "agent-away");
         if (view.Problems.Any(problem => problem.Subject == node.Name && ProblemWords.IsPlannedAbsence(problem)))
@@ -27,16 +27,16 @@ public static class NodeStanding
     public static IReadOnlyList<string> GradesOf(ClusterStatus status, DateTimeOffset now) =>
         [.. status.Nodes.Select(node => Of(status, node, now).Grade)];
 
-    private static (string Grade, string Word) OwnWord(NodeReport report, bool isOutOfService)
+    private static (string Grade, string Word) OwnWord(ClusterView view, NodeReport report)
     {
         var membership = report.Membership;
         if (report.IsObserving())
             return ("warn", "observing");
-        if (!membership.Quorate)
+        if (!membership.Quorate && !view.IsObserved) // a new witness has none until the take-over
             return ("bad", "no-quorum");
         if (membership.Maintenance)
             return ("warn", "maintenance");
-        if (isOutOfService)
+        if (view.Status.Topology.Nodes.Any(one => one.Name == report.Node && one.OutOfService is not null))
             return ("warn", "out-of-service");
         if (membership.Standby)
             return ("warn", "standby");

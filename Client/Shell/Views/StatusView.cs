@@ -101,7 +101,7 @@ internal sealed partial class StatusView
                 null when !node.Enrolled => "not-enrolled",
                 null => _view.IsSeenByPeers(node.Name) ? "not-reporting" : KnowsMembers ? "offline" : "unknown",
                 _ when report.IsObserving() => "observing",
-                { Quorate: false } => "no-quorum",
+                { Quorate: false } when !_view.IsObserved => "no-quorum",
                 { Maintenance: true } => "maintenance",
                 _ when _view.Status.Topology.Nodes.Any(n => n.Name == node.Name && n.OutOfService is not null) => "out-of-service",
                 { Standby: true } => "standby",
