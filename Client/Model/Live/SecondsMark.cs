@@ -13,13 +13,14 @@ public sealed record SecondsMark(int Second, string Text)
     /// <summary>A text takes up to this many bars.</summary>
     public const int Width = 30;
 
-    /// <summary>Where two texts would overlap, a move wins over an operation, and the newer over the older.</summary>
+    /// <summary>Where two texts would overlap, a failover wins, then a planned move, and otherwise the newer.</summary>
     public static IReadOnlyList<SecondsMark> Of(ClusterView view, DateTimeOffset now, IStringLocalizer words)
     {
         var moves =
             from story in view.Status.Failovers
             let second = Place(view.OnPortalClock(story.To, story.StartedAt))
             where second >= 0 && story is { Finished: true, To: not null, DowntimeMs: not null }
+            orderby MoveView.IsFault(story.Cause) descending
             select new SecondsMark(second, TookOver(story, words));
         var operations =
             from operation in view.Status.Operations

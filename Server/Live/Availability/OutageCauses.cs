@@ -20,7 +20,7 @@ internal static class OutageCauses
         var shown = outage.Facts.Select(PortalFact.CauseOf).LastOrDefault(cause => cause is not null);
         var fault = outage.Facts.FirstOrDefault(fact => fact.Key.Signal == Signal.Works && fact.Said(FactEvent.Detail) is not null);
         if (move is null)
-            return shown ?? OfFault(fault) ?? OfProbe(outage, history) ?? Unexplained(group);
+            return shown ?? OfFault(fault) ?? OfProbe(outage, history) ?? OfHolders(outage, group);
         if (move.Pause is { } pause)
             return OfPause(move, Sentence.Text(pause.Describe()));
         if (shown is not null && (outage.Lasts || outage.Downtime.LowMs >= LongMs))
@@ -38,7 +38,14 @@ internal static class OutageCauses
         return new(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
     }
 
-    private static OutageCause Unexplained(string group) => new(ProblemCode.GroupDown, Sentence.Text($"Group {group} is down."));
+    /// <summary>Watched software moves a group without any event of ours.</summary>
+    private static OutageCause OfHolders(RecordedOutage outage, string group)
+    {
+        var successor = outage.Facts.LastOrDefault(fact => fact.IsArrival)?.Key.Node;
+        if (successor is null || outage.FormerHolder is null || successor == outage.FormerHolder)
+            return new(ProblemCode.GroupDown, Sentence.Text($"Group {group} is down."));
+        return new(OutageCause.Failover, Sentence.Text($"Group {group} moved from {outage.FormerHolder} to {successor}."));
+    }
 
     private static OutageCause OfPause(Arrival move, string message) =>
         move.WasOnlyPaused ? new(EventKind.NetworkPaused, message) : Of(move.Story) with { Message = message };

@@ -7,7 +7,7 @@ namespace ClusterPortal.Server.Live.Availability;
 
 /// <summary>
 /// Compares the values that the reports repeat with the facts, and tells what the facts lack. That brackets the moves of agents before
-/// 0.7.0 by their consecutive reports, bounds the silence of a holder, and ends a signal whose last fact was lost.
+/// 0.7.0 and of watched software by consecutive reports, bounds the silence of a holder, and ends a signal whose last fact was lost.
 /// </summary>
 internal sealed class ReportedFacts
 {
@@ -15,6 +15,9 @@ internal sealed class ReportedFacts
 
     /// <summary>An agent reports a change within this time.</summary>
     private static readonly TimeSpan Staleness = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>An observer finds a change at its next look.</summary>
+    private static readonly TimeSpan ObserversStaleness = TimeSpan.FromSeconds(1.5);
 
     /// <summary>An agent's own fact follows its report within this time.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -51,7 +54,13 @@ internal sealed class ReportedFacts
     }
 
     private static bool TellsFacts(NodeReport report) =>
-        !Version.TryParse(report.AgentVersion, out var version) || version >= FirstWithFacts;
+        !report.IsObserving() && (!Version.TryParse(report.AgentVersion, out var version) || version >= FirstWithFacts);
+
+    /// <summary>An observer before 0.7.0 does not say what the previous software runs, and a newer one only of groups with a VIP.</summary>
+    private static bool IsBlindTo(GroupView group, NodeReport report) =>
+        report.IsObserving() && !(report.HasWatch() && report.Groups.Any(one => one.Group == group.Name));
+
+    private static TimeSpan StalenessOf(NodeReport report) => report.IsObserving() ? ObserversStaleness : Staleness;
 
     /// <summary>Null: it is starting or stopping behind an open VIP.</summary>
     private static SignalValue? ValueOf(GroupView group, NodeReport report)
@@ -105,7 +114,8 @@ internal sealed class ReportedFacts
     private static DateTimeOffset? LastHeld(ClusterView view, SignalKey key)
     {
         var node = view.Status.Nodes.FirstOrDefault(one => one.Name == key.Node && !view.IsReporting(one.Name));
-        return node?.Report?.Runs(Subjects.Parse(key.Subject).Name) == true ? node.ReportedAt - Staleness : null;
+        var report = node?.Report?.WithWatchedGroups();
+        return report?.Runs(Subjects.Parse(key.Subject).Name) == true ? node!.ReportedAt - StalenessOf(report) : null;
     }
 
     private IEnumerable<Difference> Holders(ClusterView view, OutageRecord record, DateTimeOffset now)
@@ -135,7 +145,7 @@ internal sealed class ReportedFacts
 
     private Difference? OfReport(GroupView group, NodeReport report, SignalKey key, SignalValue told, DateTimeOffset now)
     {
-        var value = report.IsObserving() ? told : ValueOf(group, report);
+        var value = IsBlindTo(group, report) ? told : ValueOf(group, report);
         if (value == told)
         {
             _agreedUntil.Remove(key);
@@ -145,7 +155,7 @@ internal sealed class ReportedFacts
         if (TellsFacts(report))
             return value is null ? null : new(new(key, told, value.Value, From: null, now), now + Patience);
         if (HasShown(group.Name, key.Node, told))
-            _agreedUntil[key] = _lookedAt - Staleness - (told == SignalValue.Good ? Unnoticed(group, report) : TimeSpan.Zero);
+            _agreedUntil[key] = _lookedAt - StalenessOf(report) - (told == SignalValue.Good ? Unnoticed(group, report) : TimeSpan.Zero);
         if (value is null)
             return null;
         return new(new(key, told, value.Value, _agreedUntil.Remove(key, out var until) ? until : null, now), now);

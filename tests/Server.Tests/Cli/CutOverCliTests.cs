@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using System.Net.Http.Json;
 using ClusterPortal.Server.Tests.Real;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Status;
 using Xunit.Abstractions;
@@ -47,6 +49,7 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             await cluster.UntilAsync(s =>
                 s.Nodes.Count(n => n.Report?.CutOver?.Predecessors is ["keepalived"]) == 2, "keepalived is back");
             cluster.AssertUnharmed();
+            await AssertOnlyAFailoverIsAnIncidentAsync(cluster);
         }
         finally
         {
@@ -85,6 +88,24 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
     }
 
     public void Dispose() => _user.Dispose();
+
+    /// <summary>The backup waits for three advertisements, of which the first may be almost due.</summary>
+    private static async Task AssertOnlyAFailoverIsAnIncidentAsync(RealCluster cluster)
+    {
+        await cluster.UntilAsync(s => s.Verdict is { Word: "observing" } && s.Verdict.Data.ContainsKey("node"), "the master is known");
+        Assert.Empty(await IncidentsAsync());
+
+        cluster.Network.Isolate(1);
+        cluster.KillAgent(1);
+
+        await Wait.UntilAsync(async () => await IncidentsAsync() is [{ EndedAt: not null, DowntimeHighMs: > 6_000 }], cluster.Logs);
+        var incident = Assert.Single(await IncidentsAsync());
+        Assert.InRange(incident.DowntimeLowMs!.Value, 0, 10_000);
+        Assert.InRange(incident.DowntimeHighMs!.Value, 6_000, 30_000);
+
+        async Task<IReadOnlyList<Incident>> IncidentsAsync() =>
+            (await cluster.Api.GetFromJsonAsync<IncidentPage>("clusters/real/incidents"))!.Incidents;
+    }
 
     private string StartKeepalived(TestNetwork lab, int host, string state, int priority, int prefix = 24)
     {

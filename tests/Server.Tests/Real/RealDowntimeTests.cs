@@ -133,7 +133,7 @@ public sealed class RealDowntimeTests(ITestOutputHelper output)
     private async Task<Incident> AssertContainedAsync(RealCluster cluster, PortClient client, string? cause)
     {
         IReadOnlyList<Incident> all = [];
-        await Wait.UntilAsync(async () => IsNext((all = await IncidentsAsync(cluster)).FirstOrDefault()),
+        await Wait.UntilAsync(async () => IsNext((all = await IncidentsAsync(cluster)).ElementAtOrDefault(0)),
             () => $"no {cause} is listed: {JsonSerializer.Serialize(all)}\n{cluster.Logs()}");
         var (leastMs, mostMs) = client.TakeLoss();
         var status = await cluster.UntilAsync(s => s.At - all[0].EndedAt > TimeSpan.FromSeconds(2), "all facts have arrived");

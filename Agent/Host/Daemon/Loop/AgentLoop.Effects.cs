@@ -55,6 +55,13 @@ public sealed partial class AgentLoop : IEffectHandler
     void IEffectHandler.Handle(HandoverDone effect) =>
         (NotStopped, _nothingLeft, _farewellUntil) = (effect.NotStopped, true, LeaseClock.Now + TimeSpan.FromSeconds(15));
 
+    // During a take-over, the previous software's addresses serve although no group runs yet.
+    private void SampleHolds(Instant began)
+    {
+        if (!_parts.Inheritance.IsPending)
+            _holds.Look(began);
+    }
+
     // The next owner starts as soon as the stop is reported, and resets each connection that it does not know by then.
     private void Answer(NodeInput answer)
     {

@@ -208,7 +208,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
         _node = new ClusterNode(_start, now);
         Follow();
         Step(Tick.Instance, now);
-        _holds.Look(now);
+        SampleHolds(now);
         _gateWatch.Start();
         _reportAt = LeaseClock.Now; // the time that the start took, with many VIPs a second, is no lateness of the loop
         while (!_ending)
@@ -252,7 +252,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
             Step(Tick.Instance, now);
         if (now >= _traffic.NextDeadline)
             _traffic.Work(now);
-        _holds.Look(began);
+        SampleHolds(began);
         if (now >= _reportAt || !ReferenceEquals(_node.Yields, _parts.Board.Yields))
             Report(now);
         if (_nothingLeft && (!_paths.Owes || now >= _farewellUntil))
