@@ -64,7 +64,7 @@ public sealed class Redactor
         ArgumentNullException.ThrowIfNull(report);
         return _newestFirst.Length == 0 ? report : report with
         {
-            Groups = report.Groups.Changed((g, _) => Holds(g.Error) ? g with { Error = Clean(g.Error) } : g),
+            Groups = CleanGroups(report.Groups),
             Resources = report.Resources.Changed((r, _) => Holds(r.Detail) ? r with { Detail = Clean(r.Detail) } : r),
             ResourceFailures = report.ResourceFailures?.Changed((r, _) => Holds(r.Detail) ? r with { Detail = Clean(r.Detail) } : r),
             Checks = report.Checks.Changed((c, _) =>
@@ -126,8 +126,11 @@ public sealed class Redactor
     {
         Differences = CleanEach(report.Differences),
         Obstacles = CleanEach(report.Obstacles),
-        Watch = report.Watch is { } watch ? watch with { Fault = Clean(watch.Fault) } : null,
+        Watch = report.Watch is { } watch ? watch with { Groups = CleanGroups(watch.Groups), Fault = Clean(watch.Fault) } : null,
     };
+
+    private IReadOnlyList<GroupReport> CleanGroups(IReadOnlyList<GroupReport> groups) =>
+        groups.Changed((g, _) => Holds(g.Error) ? g with { Error = Clean(g.Error) } : g);
 
     private IReadOnlyList<string> CleanEach(IReadOnlyList<string> texts) => texts.Changed((text, _) => Clean(text));
 

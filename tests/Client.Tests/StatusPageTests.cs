@@ -25,6 +25,16 @@ public sealed class StatusPageTests : Circuit
         Assert.Equal(downtime, figures[^1].TextContent);
     }
 
+    [Fact]
+    public void A_restart_on_the_same_node_is_not_shown_as_a_move()
+    {
+        var restart = Samples.Story() with { Cause = OrderCause.ResourceFailed, From = "lb1", To = "lb1" };
+
+        var figures = Show(Samples.Healthy() with { Failovers = [restart] }).FindAll(".figure");
+
+        Assert.Contains("restarted on lb1", figures[^1].TextContent);
+    }
+
     [Theory]
     [InlineData(true, "– ")]
     [InlineData(false, "– not over yet")]

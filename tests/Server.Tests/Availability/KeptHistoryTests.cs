@@ -5,6 +5,7 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Tests.Accounts;
 using ClusterPortal.Server.Tests.Cli;
+using ClusterPortal.Server.Tests.Failovers;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -80,11 +81,16 @@ public sealed class KeptHistoryTests(PortalFixture portal)
         await using var first = await TestAgent.ConnectAsync(portal, _name, "lb1");
         await using var second = await TestAgent.ConnectAsync(portal, _name, "lb2");
         var now = Microseconds.Since1970(DateTimeOffset.UtcNow);
-        await first.EventsAsync(TestAgent.Event(1, EventKind.GroupStarted, now - 10_000_000, ("group", "vip")));
+        var began = now - 10_000_000;
+        await first.EventsAsync(
+            TestAgent.Event(1, EventKind.GroupStarted, began, ("group", "vip")),
+            TestAgent.Event(2, EventKind.SignalChanged, began + 1, PlayedFacts.Holds("lb1", "vip", holds: true, began, began)));
         await second.EventsAsync(
             TestAgent.Event(1, EventKind.NodeDead, now, ("peer", "lb1"), ("sinceMs", "2000")),
             TestAgent.Event(2, EventKind.GroupStarting, now + 400, ("group", "vip")),
-            TestAgent.Event(3, EventKind.GroupStarted, now + 500, ("group", "vip")));
+            TestAgent.Event(3, EventKind.GroupStarted, now + 500, ("group", "vip")),
+            TestAgent.Event(4, EventKind.SignalChanged, now + 501, PlayedFacts.Holds("lb1", "vip", holds: false, now - 2_000_000, now)),
+            TestAgent.Event(5, EventKind.SignalChanged, now + 502, PlayedFacts.Holds("lb2", "vip", holds: true, now + 400, now + 500)));
         var status = await portal.UntilAsync(_name, seen => seen.Failovers is [{ To: "lb2" }, ..]);
 
         var timelines = portal.Services.GetRequiredService<TimelineStore>();

@@ -39,6 +39,8 @@ public sealed record Release(string Commit, string Version)
     {
         JsonValue url when path.Contains("/alerts/webhooks/", StringComparison.Ordinal) => // 0.1.0 showed their secrets
             [$"{path} = {Shared.Topology.Secrets.HideWebhook(url.ToString())}"],
+        JsonValue ms when path.EndsWith("/downtimeMs", StringComparison.Ordinal) => // 0.6.0 stored whole milliseconds, and showed fractions
+            [$"{path} = {Math.Round((double)ms)}"],
         JsonObject members => members.SelectMany(m => Lines(m.Value, $"{path}/{m.Key}")),
         JsonArray items => items.SelectMany((item, i) => Lines(item, $"{path}/{i}")).Append($"{path} has {items.Count} items"),
         _ => [$"{path} = {node?.ToJsonString()}"],
