@@ -134,6 +134,19 @@ public sealed class ResourceControlTests : IDisposable
         Assert.False(File.Exists(_folder["state"]));
     }
 
+    /// <summary>After Apache's error, this agent logs two lines a second until its time is over.</summary>
+    [FoundFact("/usr/lib/ocf/resource.d/heartbeat/apache")]
+    public void A_start_of_the_distributions_apache_that_times_out_gives_Apaches_error()
+    {
+        var file = _folder["apache2.conf"];
+        File.WriteAllLines(file, ["Listen 127.0.0.1:8081", $"PidFile {_folder["pid"]}"]);
+        var parameters = new Dictionary<string, string> { ["configfile"] = file, ["httpd"] = "/usr/sbin/apache2" };
+        var resource = new OcfResource { Name = "web", Type = "apache", Parameters = parameters, StartTimeoutMs = 10_000 };
+        var apache = new ResourceControl(resource, ResourceKinds.Of(resource, new KindSurroundings(_kernel, "a", 3))!);
+
+        Assert.Contains("ERROR: AH00534: apache2: Configuration error: No MPM loaded.", apache.Start()!.ToString());
+    }
+
     public void Dispose()
     {
         _folder.Dispose();

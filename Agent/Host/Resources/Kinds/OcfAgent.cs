@@ -14,6 +14,7 @@ namespace ClusterPortal.Agent.Host.Resources.Kinds;
 internal static class OcfAgent
 {
     private const string ReasonPrefix = "ocf-exit-reason:";
+    private const string ErrorLevel = "ERROR: ";
 
     /// <summary>Where agents keep the state of what they started; the package makes it at boot only.</summary>
     private const string StateFolder = "/run/resource-agents";
@@ -24,6 +25,7 @@ internal static class OcfAgent
         {
             ProbeBeforeStart = TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs),
             Explain = end => Read(end).Detail,
+            Reason = ReasonIn,
         };
     }
 
@@ -87,8 +89,15 @@ internal static class OcfAgent
 
     private static string ReasonIn(ProgramEnd end)
     {
-        var line = end.Errors.Split('\n').LastOrDefault(one => one.StartsWith(ReasonPrefix, StringComparison.Ordinal));
-        return line is null ? end.Said : ProgramEnd.Excerpt(line[ReasonPrefix.Length..].Trim());
+        var lines = end.Errors.Split('\n');
+        if (lines.LastOrDefault(one => one.StartsWith(ReasonPrefix, StringComparison.Ordinal)) is { } reason)
+            return ProgramEnd.Excerpt(reason[ReasonPrefix.Length..].Trim());
+
+        // An agent that waits for a failed program logs so much meanwhile that the end of its output no longer has the error.
+        var error = lines.LastOrDefault(one => one.Contains(ErrorLevel, StringComparison.Ordinal));
+        if (error is null || end.Said.Contains(ErrorLevel, StringComparison.Ordinal))
+            return end.Said;
+        return ProgramEnd.Excerpt(error[error.IndexOf(ErrorLevel, StringComparison.Ordinal)..]);
     }
 
     private static SortedDictionary<string, string> Describe(OcfResource resource, string root, string node, int nodes, ProgramTask task)

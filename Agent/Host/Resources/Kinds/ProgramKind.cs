@@ -25,6 +25,9 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
     /// <value>What the end of a failed start or stop means, if there is more to say than its exit code and output.</value>
     public Func<ProgramEnd, Sentence>? Explain { get; init; }
 
+    /// <value>The part of a program's output that tells why it has failed.</value>
+    public Func<ProgramEnd, string> Reason { get; init; } = end => end.Said;
+
     public bool StartsInBackground { get; init; } = true;
 
     public ActionResult Start(TimeSpan longest) =>
@@ -69,6 +72,6 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
         return ActionResult.Failed(why) with { Survivors = end.Survivors };
     }
 
-    private static Sentence WithOutput(Sentence what, ProgramEnd end) =>
-        end.Said is { Length: > 0 } said ? (Sentence)$"{what}: {said}" : what;
+    private Sentence WithOutput(Sentence what, ProgramEnd end) =>
+        Reason(end) is { Length: > 0 } said ? (Sentence)$"{what}: {said}" : what;
 }
