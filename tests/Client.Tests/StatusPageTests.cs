@@ -35,6 +35,15 @@ public sealed class StatusPageTests : Circuit
         Assert.Contains("restarted on lb1", figures[^1].TextContent);
     }
 
+    [Fact]
+    public void Real_servers_are_not_blamed_while_no_node_holds_the_VIP()
+    {
+        var names = Samples.Healthy().Nodes.Select(node => node.Name).ToArray();
+        var status = Samples.Healthy() with { Nodes = [.. names.Select(name => Samples.Node(name, names, owner: null))] };
+
+        Assert.Contains("No director sends them clients", Show(status).Find(".figures").TextContent);
+    }
+
     [Theory]
     [InlineData(true, "– ")]
     [InlineData(false, "– not over yet")]

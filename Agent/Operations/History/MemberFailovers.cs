@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Outages;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.History;
@@ -13,14 +14,30 @@ internal static class MemberFailovers
     private const long LongestStartUs = 600_000_000;
 
     /// <summary>Newest first.</summary>
-    /// <param name="events">Facts, and the orders that name the causes.</param>
+    /// <param name="events">Facts, and the orders that name the causes. Each node's are complete from its oldest event on.</param>
     public static List<FailoverStory> Of(IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
     {
         var record = new OutageRecord(events, topology);
         var orders = events.Where(e => e.Kind == EventKind.OrderGiven).OrderBy(e => e.Order).ToList();
-        var moves = topology.Groups.Where(group => !group.OnEveryMember)
-            .SelectMany(group => record.Of(group).Select(outage => Tell(group, outage, orders)));
+        var oldest = events.GroupBy(e => e.Node, StringComparer.Ordinal).Select(ofNode => ofNode.MinBy(e => e.Order)!).ToList();
+        var moves = from declared in topology.Groups
+                    where !declared.OnEveryMember
+                    from outage in record.Of(declared)
+                    where !MayHideOwner(topology, declared, outage, oldest)
+                    select Tell(declared, outage, orders);
         return [.. moves.OfType<FailoverStory>().OrderByDescending(move => move.StartedAt).Take(Most)];
+    }
+
+    /// <summary>A node whose facts are missing may have served during a long gap in those of the others.</summary>
+    /// <param name="oldest">The oldest event of each node.</param>
+    private static bool MayHideOwner(ClusterTopology topology, Group group, RecordedOutage outage, List<ClusterEvent> oldest)
+    {
+        if (!outage.Lasts && outage.Downtime.Ms <= topology.Timing.DeadtimeMs)
+            return false;
+        var candidates = topology.Nodes.Select(node => node.Name).Where(node => ClusterJudge.MayRun(topology, group, node));
+        var recorded = oldest.Where(e => e.Order <= outage.FirstOrder).Select(e => e.Node);
+        var involved = outage.Facts.Select(fact => fact.Key.Node);
+        return candidates.Except(recorded.Concat(involved), StringComparer.Ordinal).Any();
     }
 
     /// <summary>Null if the outage has ended without a start, as when a condition recovers.</summary>

@@ -48,7 +48,10 @@ internal static class AvailabilityCommand
     private static void CheckPeriod(ClusterAvailability history, TimeRange month)
     {
         if (history.From < month.From || history.To > month.To)
-            throw new CliException(ExitCode.Failed, "The portal has no record of that month. It keeps three years (0.6: 30 days).");
+        {
+            throw new CliException(ExitCode.Failed,
+                "The portal has no record of that month. It keeps three years, or 30 days before 0.7.0.");
+        }
     }
 
     private static IEnumerable<string> Lines(ClusterAvailability history, List<Incident> outages)

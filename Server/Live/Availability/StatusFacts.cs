@@ -74,7 +74,11 @@ internal sealed class StatusFacts
         if (known is null)
             return new(now, CauseOf(outcome, roots), roots.Count, isTested, now);
         var shown = known with { IsTested = isTested, Until = now };
-        return roots.Count > known.Roots ? shown with { Cause = CauseOf(outcome, roots), Roots = roots.Count } : shown;
+
+        // The first reports of a change contradict each other, so their words last only until the outage is told.
+        var isUntold = known.Until - known.Since < Patience;
+        var knowsBetter = roots.Count > known.Roots || (isUntold && roots.Count == known.Roots);
+        return knowsBetter ? shown with { Cause = CauseOf(outcome, roots), Roots = roots.Count } : shown;
     }
 
     /// <summary>A test misses an interval after its last answer, and fails a grace later. A dead node is noticed no later.</summary>
@@ -105,7 +109,7 @@ internal sealed class StatusFacts
 
     private static OutageCause CauseOf(ClientOutcome outcome, List<ClusterProblem> roots)
     {
-        var words = Paragraph.Of([outcome.Outage?.Message ?? outcome.Message, .. roots.Select(root => root.Message)]);
+        var words = Paragraph.Of([.. roots.Select(root => root.Message), outcome.Outage?.Message ?? outcome.Message]);
         var cause = outcome.Outage?.Data.GetValueOrDefault("cause");
         return new(outcome.Outage?.Code ?? ProblemCode.NotServed, Sentence.Text(words))
         {

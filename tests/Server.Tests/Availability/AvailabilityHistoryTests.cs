@@ -25,7 +25,7 @@ public sealed class AvailabilityHistoryTests(PortalFixture portal)
         var second = await PortalFixture.BesideAsync(portal);
         await using (PlayedStatus here = new(portal, served), there = new(second, served))
         {
-            await UntilAsync(vip => vip.Total.ServedMs > 0);
+            await UntilAsync(vip => vip.Total.ServedMs > 15_000); // the range of the outage reaches back by less
             Array.ForEach([here, there], cluster => cluster.Show(served.Without("lb1", "web1")));
             await UntilAsync(vip => vip.Outages is [{ Ongoing: true, DurationMs: > 2_000 }]);
             await ((IAsyncLifetime)second).DisposeAsync();
@@ -46,7 +46,7 @@ public sealed class AvailabilityHistoryTests(PortalFixture portal)
 
         user.Variables["CLUSTERPORTAL_URL"] = restored.Address.ToString();
         user.Variables["CLUSTERPORTAL_TOKEN"] = await restored.TokenAsync(Roles.Viewer);
-        Assert.Matches(@"(?s)group +vip +[\d.]+%.*service +http +- .*vip,http +Group vip is down.*lb1 is lost",
+        Assert.Matches(@"(?s)group +vip +[\d.]+%.*service +http +- .*vip,http +lb1 is lost.*Group vip is down",
             await user.OkAsync("availability", _name));
         await user.FailsAsync(6, "no virtual service", "availability", _name, "--service", "ht&tp");
         await ((IAsyncLifetime)restored).DisposeAsync();

@@ -45,7 +45,7 @@ public sealed class AvailabilityRecordTests
         var outage = Assert.Single(_web.Incidents());
         Assert.InRange(20_000, outage.DowntimeLowMs!.Value, outage.DowntimeHighMs!.Value);
         Assert.InRange(outage.DowntimeLowMs.Value, 15_000, 20_000);
-        Assert.Matches(@"^Group vip is down.*\. lb1 is lost.*\. web1 is lost", outage.Cause.Message);
+        Assert.Matches(@"^lb1 is lost.*\. web1 is lost.*\. Group vip is down", outage.Cause.Message);
         Assert.Equal(outage.DowntimeHighMs, _web.Sum(Http).Total.OutageMs);
     }
 

@@ -28,9 +28,8 @@ internal sealed class MemberCommands(
 
     public RelayAnswer Events(int count) => Read(latest => latest.Where(e => !FactEvent.IsFact(e.Kind)).Take(count));
 
-    /// <summary>The latest facts, and the orders that name the causes of moves.</summary>
-    public RelayAnswer Facts() =>
-        Read(latest => latest.Take(MostSearched).Where(e => FactEvent.IsFact(e.Kind) || e.Kind == EventKind.OrderGiven).Take(MostFacts));
+    /// <summary>The latest facts, the orders that name the causes of moves, and the oldest event that was searched for them.</summary>
+    public RelayAnswer Facts() => Read(FactsAmong);
 
     public RelayAnswer Check(AgentCommand command, DraftChecker drafts, bool observing) =>
         Refusal() ?? new(memory.Redactor.Clean(drafts.CheckAsync(command.Draft, observing).GetAwaiter().GetResult()));
@@ -64,6 +63,14 @@ internal sealed class MemberCommands(
         if (own is not null)
             answers[self] = own.GetAwaiter().GetResult();
         return new ControlResponse(true, JsonSerializer.Serialize(answers, RelayJson.Default.DictionaryStringRelayAnswer));
+    }
+
+    /// <summary>The oldest event tells how far back the answer is complete.</summary>
+    private static IEnumerable<NodeEvent> FactsAmong(IEnumerable<NodeEvent> latest)
+    {
+        var searched = latest.Take(MostSearched).ToList();
+        var facts = searched.Where(e => FactEvent.IsFact(e.Kind) || e.Kind == EventKind.OrderGiven).Take(MostFacts).ToList();
+        return facts.Count == MostFacts ? facts : facts.Union(searched.TakeLast(1));
     }
 
     /// <summary>A disk that hangs or fails must not hold up the operator's command, so the answer may have no events.</summary>
