@@ -94,7 +94,7 @@ internal sealed class FaultyCore : AssemblyLoadContext
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
         assemblyName.Name == typeof(ClusterNode).Assembly.GetName().Name ? _core ??= Compile(assemblyName.Name, CoreFiles())
-        : assemblyName.Name == Linux ? _linux ??= Compile(Linux, FilesIn(Shortcuts), Friend)
+        : assemblyName.Name == Linux ? _linux ??= Compile(Linux, FilesIn(Shortcuts))
         : assemblyName.Name == typeof(Cluster).Assembly.GetName().Name ? LoadFromAssemblyPath(typeof(Cluster).Assembly.Location)
         : null;
 
@@ -110,10 +110,10 @@ internal sealed class FaultyCore : AssemblyLoadContext
         .Where(file => !file.StartsWith("obj", StringComparison.Ordinal) && !file.StartsWith("bin", StringComparison.Ordinal))
         .Where(file => Path.GetDirectoryName(file) is not ("WhatIf" or "Editing")); // the simulator runs neither
 
-    private Assembly Compile(string? name, IEnumerable<string> sources, string attributes = "")
+    private Assembly Compile(string? name, IEnumerable<string> sources)
     {
         var files = sources.ToDictionary(file => file, file => File.ReadAllText(Path.Combine(_source, file)), StringComparer.Ordinal);
-        files.Add("attributes", attributes);
+        files.Add("attributes", Friend);
         foreach (var fault in _faults)
         {
             foreach (var edit in fault.Edits.Where(edit => edit.File.StartsWith(Shortcuts, StringComparison.Ordinal) == (name == Linux)))
