@@ -4,13 +4,14 @@ using Microsoft.AspNetCore.Components;
 
 namespace ClusterPortal.Client.Components;
 
-/// <summary>The steps of a cluster's set-up, and an install command for each node without an agent.</summary>
+/// <summary>The steps of a cluster's set-up, and one install command for all nodes without an agent.</summary>
 public sealed partial class EnrolPanel
 {
     /// <summary>How long a token made here can be used, in minutes.</summary>
     public const int Minutes = 60;
 
-    private readonly Dictionary<string, CreatedEnrollmentToken> _secrets = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _invited = new(StringComparer.Ordinal);
+    private CreatedEnrollmentToken? _created;
     private PortalError? _error;
     private bool _wasFinished;
 
@@ -23,15 +24,19 @@ public sealed partial class EnrolPanel
     [CascadingParameter]
     private ClusterPage Page { get; set; } = null!;
 
+    private List<string> Missing => [.. Status.Nodes.Where(node => !node.Enrolled).Select(node => node.Name)];
+
     /// <summary>A node that got its command here stays listed, so that the user sees it come online.</summary>
-    private IEnumerable<NodeStatus> Listed => Status.Nodes.Where(n => !n.Enrolled || _secrets.ContainsKey(n.Name));
+    private IEnumerable<NodeStatus> Listed => Status.Nodes.Where(n => !n.Enrolled || _invited.Contains(n.Name));
 
     /// <summary>A failure after the last step is an incident, and must not bring the steps and their used commands back.</summary>
     protected override void OnParametersSet()
     {
-        var isFinished = _secrets.Count > 0 && Listed.All(IsOnline) && SetupStep.Of(Page.View).All(step => step.IsDone);
+        var isFinished = _invited.Count > 0 && Listed.All(IsOnline) && SetupStep.Of(Page.View).All(step => step.IsDone);
         if (_wasFinished && !isFinished)
-            _secrets.Clear();
+            _invited.Clear();
+        if (Missing.Count == 0)
+            _created = null;
         _wasFinished = isFinished;
     }
 
@@ -51,15 +56,17 @@ public sealed partial class EnrolPanel
     {
         _ when IsOnline(node) => "Enrol_Online",
         { Enrolled: true } => "Enrol_Connecting",
-        _ when _secrets.ContainsKey(node.Name) => "Enrol_Waiting",
+        _ when _invited.Contains(node.Name) => "Enrol_Waiting",
         _ => "Enrol_NoAgent",
     };
 
-    private async Task CreateAsync(string node)
+    private async Task CreateAsync()
     {
-        var answer = await Portal.CreateEnrollmentToken(Status.Cluster.Name, node, Minutes);
+        var missing = Missing;
+        var answer = await Portal.CreateSharedCommand(Status.Cluster.Name, CommandKind.Enrol, missing.Count, Minutes);
         _error = answer.Error;
-        if (answer.Value is { } created)
-            _secrets[node] = created;
+        _created = answer.Value;
+        if (answer.Ok)
+            _invited.UnionWith(missing);
     }
 }

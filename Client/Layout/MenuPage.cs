@@ -62,7 +62,7 @@ public sealed record MenuPage(string Entry, string Section, string Title, string
         "groups" => "services",
         "connectivity" or "drift" => "nodes",
         "failover" => "incidents",
-        "import" => "new",
+        "import" or "watch" or "adopt" => "new",
         var section => section,
     });
 

@@ -219,5 +219,12 @@ public interface IPortal
     Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(
         string cluster, string? node, int minutes, bool isProbe = false, CancellationToken cancellationToken = default);
 
+    /// <summary>One command for several machines.</summary>
+    /// <param name="kind">One of <see cref="CommandKind"/>.</param>
+    Task<Answer<CreatedEnrollmentToken>> CreateSharedCommand(
+        string cluster, string kind, int machines, int minutes, CancellationToken cancellationToken = default);
+
+    Task<Answer<bool>> RevokeEnrollmentToken(Guid id, CancellationToken cancellationToken = default);
+
     Task<IReadOnlyList<AuditEntry>> Audit(int limit, CancellationToken cancellationToken = default);
 }

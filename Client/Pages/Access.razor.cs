@@ -1,5 +1,6 @@
 using ClusterPortal.Client.Components;
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
 
@@ -47,6 +48,9 @@ public sealed partial class Access
     [Inject]
     private IPortal Portal { get; set; } = null!;
 
+    [Inject]
+    private Pulse Pulse { get; set; } = null!;
+
     private bool IsProbe => _kind == ProbeCommand.Kind;
 
     /// <summary>The user who already has the name in the form for new users.</summary>
@@ -81,6 +85,19 @@ public sealed partial class Access
         var answer = await Portal.CreateEnrollmentToken(_cluster, node, EnrolPanel.Minutes, IsProbe);
         _enrolment = answer.Value;
         return answer.Error;
+    });
+
+    private string ReachOf(EnrollmentTokenInfo token) =>
+        token.Machines is { } machines ? L.Say("Enrolment_Machines", ("n", machines)) : token.Node ?? L.Say("Enrolment_AnyNode");
+
+    private bool IsUsable(EnrollmentTokenInfo token) => token.ExpiresAt > Pulse.Now && token.UsedFor.Count < (token.Machines ?? 1);
+
+    private Task RevokeAsync(EnrollmentTokenInfo token) => Do(async () =>
+    {
+        var error = (await Portal.RevokeEnrollmentToken(token.Id)).Error;
+        if (error is null && token.Id == _enrolment?.Token.Id)
+            _enrolment = null;
+        return error;
     });
 
     private Task AddUserAsync() => Do(async () =>

@@ -26,11 +26,9 @@ public sealed class Adoption(AdoptionStore store, ClusterLoader loader)
         if (CanonicalJson.Parse(revision.Document).Topology is not { } topology)
             return Refused($"This portal cannot read the revision of {request.Node}. Upgrade the portal.");
         if (topology.Name != token.Adopts)
-            return Refused($"The adoption token is for cluster \"{token.Adopts}\", but this node belongs to \"{topology.Name}\".");
+            return Refused(OtherCluster(token, topology.Name));
         if (topology.Nodes.All(n => n.Name != request.Node))
-            return Refused(
-                $"Cluster \"{topology.Name}\" has no node \"{request.Node}\". It has: "
-                + $"{string.Join(", ", topology.Nodes.Select(n => n.Name))}.");
+            return Refused(Enrolment.NoSuchNode(topology, request.Node));
 
         var held = new Holding(request.Node, revision.Number, revision.Hash)
         {
@@ -48,6 +46,9 @@ public sealed class Adoption(AdoptionStore store, ClusterLoader loader)
 
         return adopted.As(h => new EnrollResponse(id, h.Id, h.Name, request.Node, h.PortalKey, h.Keys));
     }
+
+    internal static Sentence OtherCluster(EnrollmentTokenRow token, string held) =>
+        $"The adoption token is for cluster \"{token.Adopts}\", but this node belongs to \"{held}\".";
 
     private static Answer<EnrollResponse> Refused(Sentence message) => Answers.Not<EnrollResponse>(Codes.Refused, message);
 }

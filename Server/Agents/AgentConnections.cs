@@ -12,6 +12,7 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     private readonly Lock _telling = new();
     private long _revision;
     private bool _onTrial;
+    private bool _isWatcher;
     private KeyRing? _keys;
     private (HeardReport?, long, DateTimeOffset) _latest;
 
@@ -76,7 +77,8 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
         {
             var head = newest();
             var revision = head.RevisionFor(agent.Node);
-            (_revision, _onTrial, _keys) = (Math.Max(revision.Number, hello.RevisionNumber), revision.OnTrial, head.Keys);
+            (_revision, _onTrial, _keys) = (Math.Max(revision.Number, hello.RevisionNumber), revision.OnTrial, head.KeysForAgents);
+            _isWatcher = head.IsWatched;
             return head;
         }
     }
@@ -98,12 +100,17 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
         {
             if (_keys is null)
                 return;
+            if (head.IsWatched && !_isWatcher)
+                return; // it is from before the take-over, and a member must keep its keys
             var revision = head.RevisionFor(agent.Node);
-            var isNewRing = head.Keys.Generation > _keys.Generation;
-            var isNew = revision.Number > _revision || (revision.Number == _revision && _onTrial && !revision.OnTrial);
-            tell(isNew ? revision : null, isNewRing ? head.Keys : null);
+            var keys = head.KeysForAgents;
+            var isNewRing = keys.Generation > _keys.Generation;
+            var becomesMember = _isWatcher && !head.IsWatched;
+            var isNew = becomesMember || revision.Number > _revision || (revision.Number == _revision && _onTrial && !revision.OnTrial);
+            tell(isNew ? revision : null, isNewRing ? keys : null);
+            _isWatcher = head.IsWatched;
             if (isNewRing)
-                _keys = head.Keys;
+                _keys = keys;
             if (isNew)
                 (_revision, _onTrial) = (revision.Number, revision.OnTrial);
         }

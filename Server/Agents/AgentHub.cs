@@ -86,7 +86,7 @@ public sealed class AgentHub(
         var revision = head.RevisionFor(agent.Node);
         var hasIt = (hello.RevisionNumber, hello.RevisionHash, hello.OnTrial) == (revision.Number, revision.Hash, revision.OnTrial);
         var due = hasIt || revision.Number < hello.RevisionNumber ? null : revision;
-        return bare with { Keys = head.Keys, Revision = due, TakesWatch = true };
+        return bare with { Keys = head.KeysForAgents, Revision = due, TakesWatch = true };
     }
 
     public Task Report(NodeReport report)

@@ -3,6 +3,7 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Data.Recovery;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.SignalR;
 
@@ -28,6 +29,12 @@ public sealed partial class AgentReception(
         ArgumentNullException.ThrowIfNull(agent);
         ArgumentNullException.ThrowIfNull(hello);
         var head = HeadOf(agent);
+        if (head.IsWatched)
+        {
+            CheckWatcher(head, agent, hello);
+            return true; // nothing is recovered from a machine that has added itself
+        }
+
         if (!Agrees(head, hello) || head.Unknown.ContainsKey(agent.Id))
         {
             head = await ReconcileAsync(agent, hello, head, cancellationToken);
@@ -59,6 +66,17 @@ public sealed partial class AgentReception(
             return;
         _applied[head.Id] = head.Revision.Number;
         _ = NoteAppliedAsync(head);
+    }
+
+    private static void CheckWatcher(ClusterHead head, AgentRecord agent, AgentHello hello)
+    {
+        if (!hello.CanWatch)
+            throw new HubException("This agent is too old to only watch a cluster. Upgrade it to 0.7.0 or later.");
+        if (hello.RevisionNumber > 0)
+        {
+            throw new HubException("The portal's database is from before this cluster was taken over. Run "
+                + $"\"{AdoptionCommand.For(head.Name, agent.Node)}\", and then that file here. That stops nothing.");
+        }
     }
 
     private bool Agrees(ClusterHead head, AgentHello hello) =>

@@ -25,8 +25,12 @@ public static class AgentsApi
         agents.MapGet("/enrollment-tokens", Tokens).WithSummary("List the newest enrolment tokens, without their secrets").RequireAuthorization(Roles.Admin)
             .WithMetadata(new FiltersClusters());
         agents.MapPost("/enrollment-tokens", CreateToken).WithSummary("Create an enrolment token").RequireAuthorization(Roles.Admin)
-            .WithDescription("Valid for one node, for 60 minutes by default and a day at most. The secret is shown only once.")
+            .WithDescription("Valid for one node or a number of machines, for 60 minutes by default and a day at most. "
+                + "The secret is shown only once.")
             .WithMetadata(new BodyExample(Examples.EnrollmentToken), new FiltersClusters());
+        agents.MapDelete("/enrollment-tokens/{id:guid}", RevokeToken).WithSummary("Revoke an enrolment token")
+            .WithDescription("The machines that it has enrolled stay enrolled.")
+            .RequireAuthorization(Roles.Admin).WithMetadata(new FiltersClusters());
         agents.MapDelete("/clusters/{cluster}/agents/{node}", Revoke).WithSummary("Revoke a node's agent").RequireAuthorization(Roles.Admin)
             .WithDescription("Its connection to the portal ends at once, and it must be enrolled again to return. The node keeps the "
                 + "heartbeat keys, so it stays in the cluster and gets new revisions from its peers, secrets included. To exclude it, "
@@ -43,17 +47,23 @@ public static class AgentsApi
     /// <summary>Says nothing about which agents exist: everyone gets a nonce.</summary>
     private static Ok<ChallengeResponse> Challenge(Guid agent, AgentNonces nonces) => TypedResults.Ok(new ChallengeResponse(nonces.New(agent)));
 
-    private static async Task<Ok<IReadOnlyList<EnrollmentTokenInfo>>> Tokens(HttpContext http, AgentStore store) =>
-        TypedResults.Ok(await store.TokensAsync(limit: 200, http.Actor().Rights.ClustersWith(Roles.Admin), http.RequestAborted));
+    private static async Task<Ok<IReadOnlyList<EnrollmentTokenInfo>>> Tokens(HttpContext http, EnrolmentTokens tokens) =>
+        TypedResults.Ok(await tokens.NewestAsync(http.Actor(), http.RequestAborted));
 
     private static async Task<Results<Created<CreatedEnrollmentToken>, ProblemHttpResult>> CreateToken(
-        NewEnrollmentToken body, HttpContext http, Enrolment enrolment, NodeCommand command, ReadYourWrites replica)
+        NewEnrollmentToken body, HttpContext http, EnrolmentTokens tokens, NodeCommand command, ReadYourWrites replica)
     {
         await replica.CatchUpAsync(body.Cluster, http.RequestAborted);
-        var created =
-            await enrolment.CreateTokenAsync(http.Actor(), body.Cluster, body.Node, body.Kind, body.Minutes, http.RequestAborted);
+        var terms = new EnrolmentTerms(body.Cluster, body.Kind, body.Minutes) { Node = body.Node, Machines = body.Machines };
+        var created = await tokens.CreateAsync(http.Actor(), terms, http.RequestAborted);
         created = command.AddTo(created, $"{http.Request.Scheme}://{http.Request.Host}{http.Request.PathBase}");
         return created.Error is { } error ? Problems.Of(error) : TypedResults.Created((string?)null, created.Value);
+    }
+
+    private static async Task<Results<NoContent, ProblemHttpResult>> RevokeToken(Guid id, HttpContext http, EnrolmentTokens tokens)
+    {
+        var revoked = await tokens.RevokeAsync(http.Actor(), id, http.RequestAborted);
+        return revoked.Error is { } error ? Problems.Of(error) : TypedResults.NoContent();
     }
 
     private static async Task<Results<NoContent, ProblemHttpResult>> Revoke(string cluster, string node,
@@ -72,8 +82,10 @@ public static class AgentsApi
 
     /// <param name="Cluster">The name of the cluster that the node joins.</param>
     /// <param name="Node">Only this node may use it; null: any node of the topology.</param>
-    /// <param name="Kind">agent; probe, which measures from a client's place; or adopt, for a running cluster whose portal is
-    /// lost.</param>
+    /// <param name="Kind">agent; probe, which measures from a client's place; adopt, for a running cluster without a portal; or
+    /// watch, for machines that add themselves to a cluster that other software runs.</param>
     /// <param name="Minutes">How long the token is valid.</param>
-    public sealed record NewEnrollmentToken(string Cluster, string? Node = null, string Kind = AgentKinds.Agent, int Minutes = DefaultMinutes);
+    /// <param name="Machines">Instead of a node: how many machines may run the same command. Default: one.</param>
+    public sealed record NewEnrollmentToken(
+        string Cluster, string? Node = null, string Kind = AgentKinds.Agent, int Minutes = DefaultMinutes, int? Machines = null);
 }

@@ -3,62 +3,15 @@ using Microsoft.EntityFrameworkCore;
 
 namespace ClusterPortal.Server.Data;
 
-/// <summary>Agents and the one-time tokens that make them.</summary>
+/// <summary>The enrolled agents.</summary>
 public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog audit, TimeProvider time)
 {
-    public static Sentence TokenGone => $"The enrolment token has just been used or has expired. Create a new one.";
-
     /// <param name="only">Of this cluster; null: of all.</param>
     public async Task<IReadOnlyList<AgentRecord>> AllAsync(Guid? only, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         return await db.Agents.Where(a => a.RevokedAt == null && (only == null || a.ClusterId == only))
             .Select(a => new AgentRecord(a.Id, a.ClusterId, a.Node, a.Kind, a.PublicKey)).ToListAsync(cancellationToken);
-    }
-
-    public async Task<CreatedEnrollmentToken> CreateTokenAsync(string by, Guid clusterId, string cluster, string? node, string kind, TimeSpan lifetime, CancellationToken cancellationToken)
-    {
-        var secret = TokenSecrets.New();
-        var now = Microseconds.Truncate(time.GetUtcNow());
-        var row = new EnrollmentTokenRow
-        {
-            Id = Guid.NewGuid(),
-            ClusterId = clusterId,
-            Adopts = kind == AgentKinds.Adopt ? cluster : null,
-            Node = node,
-            Kind = kind,
-            Hash = TokenSecrets.Hash(secret),
-            CreatedBy = by,
-            CreatedAt = now,
-            ExpiresAt = now + lifetime,
-        };
-        await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-        db.EnrollmentTokens.Add(row);
-        await audit.AppendAsync(db, by, AuditAction.CreateEnrollmentToken, cluster, node is null ? (Sentence)$"for any node, until {row.ExpiresAt:u}" : $"for {node}, until {row.ExpiresAt:u}", "ok", cancellationToken);
-        await db.SaveChangesAsync(cancellationToken);
-        await transaction.CommitAsync(cancellationToken);
-        return new(new(row.Id, cluster, node, kind, row.CreatedAt, row.ExpiresAt, null, null), secret);
-    }
-
-    /// <param name="clusters">Null: of all clusters.</param>
-    public async Task<IReadOnlyList<EnrollmentTokenInfo>> TokensAsync(
-        int limit, IReadOnlyList<string>? clusters, CancellationToken cancellationToken)
-    {
-        await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        return await db.EnrollmentTokens
-            .Select(t => new { t, Name = t.Adopts ?? db.Clusters.Where(c => c.Id == t.ClusterId).Select(c => c.Name).First() })
-            .Where(x => clusters == null || clusters.Contains(x.Name))
-            .OrderByDescending(x => x.t.CreatedAt).Take(limit)
-            .Select(x => new EnrollmentTokenInfo(x.t.Id, x.Name, x.t.Node, x.t.Kind, x.t.CreatedAt, x.t.ExpiresAt, x.t.UsedAt, x.t.UsedBy)).ToListAsync(cancellationToken);
-    }
-
-    /// <summary>What a token is for, whatever its state; null when there is none.</summary>
-    public async Task<EnrollmentTokenRow?> FindTokenAsync(string secret, CancellationToken cancellationToken)
-    {
-        var hash = TokenSecrets.Hash(secret);
-        await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        return await db.EnrollmentTokens.AsNoTracking().SingleOrDefaultAsync(t => t.Hash == hash, cancellationToken);
     }
 
     /// <summary>Uses up a token and enrols the node; an older agent of that node is revoked with it. Null: someone else used the token first, or it ran out.</summary>
@@ -68,7 +21,7 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         await UnknownRevisions.ForgetAsync(db, token.ClusterId, node, cancellationToken);
-        if (!await UseAsync(db, token, node, now, cancellationToken))
+        if (!await EnrollmentTokenStore.UseAsync(db, token, node, now, cancellationToken))
             return null;
         await db.Agents.Where(a => a.ClusterId == token.ClusterId && a.Node == node && a.RevokedAt == null)
             .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, now), cancellationToken);
@@ -111,10 +64,4 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
             """,
             cancellationToken);
     }
-
-    /// <summary>One statement decides the race: only one transaction finds the token unused.</summary>
-    internal static async Task<bool> UseAsync(
-        PortalDb db, EnrollmentTokenRow token, string node, DateTimeOffset now, CancellationToken cancellationToken) =>
-        await db.EnrollmentTokens.Where(t => t.Id == token.Id && t.UsedAt == null && t.ExpiresAt > now)
-            .ExecuteUpdateAsync(t => t.SetProperty(x => x.UsedAt, now).SetProperty(x => x.UsedBy, node), cancellationToken) > 0;
 }

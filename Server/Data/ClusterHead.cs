@@ -18,6 +18,14 @@ public sealed record ClusterHead(Guid Id, string Name, DateTimeOffset CreatedAt,
 
     public IReadOnlyList<FormerMark> FormerMarks { get; init; } = [];
 
+    /// <value>Set while <see cref="IsWatched"/>.</value>
+    public WatchersView? Watchers { get; init; }
+
+    /// <inheritdoc cref="ClusterRow.IsWatched"/>
+    public bool IsWatched => Watchers is not null;
+
+    public KeyRing KeysForAgents => Watchers?.Keys ?? Keys;
+
     /// <value>Strong, with its quotes, as it stands in the header.</value>
     public string ETag => TopologyETag.Of(Revision.Number, Revision.Hash);
 
@@ -44,7 +52,9 @@ public sealed record ClusterHead(Guid Id, string Name, DateTimeOffset CreatedAt,
         Secrets.Hide(earlier, SecretMark.AddTo(earlier, MarksSince(number)));
 
     /// <summary>The revision that a node is to have now.</summary>
-    public RevisionEnvelope RevisionFor(string node) => Trial is null ? Revision
+    public RevisionEnvelope RevisionFor(string node) => Watchers?.Revision ?? RevisionForMember(node);
+
+    private RevisionEnvelope RevisionForMember(string node) => Trial is null ? Revision
         : Trial.Released.Contains(node) || Trial.Base.Number == Revision.Number ? Revision with { OnTrial = true }
         : Trial.Base;
 }

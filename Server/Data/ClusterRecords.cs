@@ -46,7 +46,14 @@ public sealed class ClusterRecords(ClusterKeys keys)
         return head with { Trial = new(Envelope(before, keys.OpenText(before.Document)), row.Released.ToHashSet(StringComparer.Ordinal)) };
     }
 
-    internal ClusterHead Head(ClusterRow row, RevisionRow revision) => Head(row, revision, Documents.OfNewest(revision));
+    internal ClusterHead Head(ClusterRow row, RevisionRow revision)
+    {
+        var head = Head(row, revision, Documents.OfNewest(revision));
+        if (!row.IsWatched)
+            return head;
+        using var signingKey = keys.OpenSigningKey(row.SealedSigningKey);
+        return head with { Watchers = WatchersView.Of(head, signingKey) };
+    }
 
     private ClusterHead Head(ClusterRow row, RevisionRow revision, RevisionDocuments.Opened document) => new(
         row.Id,

@@ -59,16 +59,7 @@ public sealed partial class RevisionStore(
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-        var (sealedKey, publicKey) = keys.NewSigningKey();
-        var row = new ClusterRow
-        {
-            Id = Guid.NewGuid(),
-            Name = commit.Topology.Name,
-            CreatedAt = Microseconds.Truncate(time.GetUtcNow()),
-            SealedSigningKey = sealedKey,
-            PublicKey = publicKey,
-            SealedKeyRing = keys.Seal(ClusterKeys.NewRing()),
-        };
+        var row = NewCluster(commit.Topology.Name);
         db.Clusters.Add(row);
         try
         {
@@ -202,6 +193,20 @@ public sealed partial class RevisionStore(
         return later
             ? await numbers.Where(n => n > number).MinAsync(cancellationToken)
             : await numbers.Where(n => n < number).MaxAsync(cancellationToken);
+    }
+
+    private ClusterRow NewCluster(string name)
+    {
+        var (sealedKey, publicKey) = keys.NewSigningKey();
+        return new()
+        {
+            Id = Guid.NewGuid(),
+            Name = name,
+            CreatedAt = Microseconds.Truncate(time.GetUtcNow()),
+            SealedSigningKey = sealedKey,
+            PublicKey = publicKey,
+            SealedKeyRing = keys.Seal(ClusterKeys.NewRing()),
+        };
     }
 
     private async Task<CommitResult> AppendAsync(

@@ -37,6 +37,9 @@ public sealed class ClusterRow
     /// <value>The nodes that have been given the revision on trial.</value>
     public List<string> Released { get; set; } = [];
 
+    /// <value>Its machines have added themselves, and nobody has begun a take-over. See <see cref="WatchersView"/>.</value>
+    public bool IsWatched { get; set; }
+
     /// <value>PKCS#8 of the ECDSA P-256 key that signs revisions, sealed by data protection.</value>
     public required string SealedSigningKey { get; init; }
 
@@ -130,10 +133,10 @@ public sealed class EnrollmentTokenRow
 {
     public Guid Id { get; init; }
 
-    /// <value>Empty in an adoption token: its cluster may not exist yet.</value>
+    /// <value>Empty if <see cref="AgentKinds.MayCreateCluster"/>.</value>
     public Guid ClusterId { get; init; }
 
-    /// <value>In an adoption token: the cluster's name.</value>
+    /// <value>The cluster's name, if <see cref="AgentKinds.MayCreateCluster"/>.</value>
     public string? Adopts { get; init; }
 
     public string? Node { get; init; }
@@ -152,7 +155,16 @@ public sealed class EnrollmentTokenRow
 
     public DateTimeOffset? UsedAt { get; set; }
 
+    /// <value>The node that used it last.</value>
     public string? UsedBy { get; set; }
+
+    /// <value>How many machines may use it, each as the node that it is recognised as. Null: one, as the node that it names.</value>
+    public int? Machines { get; init; }
+
+    /// <value>The nodes that it has enrolled.</value>
+    public List<string> UsedFor { get; init; } = [];
+
+    public DateTimeOffset? RevokedAt { get; init; }
 }
 
 public sealed class ApiTokenRow

@@ -83,7 +83,7 @@ public static class DataServices
         services.AddSingleton<RevisionStore>();
         services.AddSingleton<RevisionRecovery>();
         services.AddSingleton<AdoptionStore>();
-        services.AddSingleton<AgentStore>();
+        services.AddSingleton<AgentStore>().AddSingleton<EnrollmentTokenStore>();
         services.AddSingleton<AccessStore>();
         services.AddSingleton<AccessCache>();
         services.AddSingleton<IdempotencyStore>();

@@ -111,6 +111,8 @@ public static class PortalServices
         services.AddSingleton<ActionService>();
         services.AddSingleton<NodeSilences>();
         services.AddSingleton<CollectService>();
+        services.AddSingleton<WatchCollector>().AddHostedService<WatchRounds>();
+        services.AddSingleton<WatchEnding>();
         services.AddSingleton<CutOverService>();
         services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.TakeOver));
         services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.HandBack));
@@ -146,7 +148,7 @@ public static class PortalServices
 
     private static void AddInstallation(IServiceCollection services)
     {
-        services.AddSingleton<Enrolment>();
+        services.AddSingleton<Enrolment>().AddSingleton<EnrolmentTokens>().AddSingleton<InstallCheck>();
         services.AddSingleton<PortalCertificate>();
         services.AddSingleton<PublicAddress>();
         services.AddSingleton<AgentDownloads>();

@@ -11,7 +11,8 @@ public static class InstallRoutes
 {
     public const string Prefix = "/install";
 
-    private const int LongestForm = 4096;
+    /// <summary>It has all addresses of a machine, which may hold a thousand VIPs.</summary>
+    private const int LongestForm = 64 * 1024;
 
     public static void Map(IEndpointRouteBuilder app)
     {
@@ -25,25 +26,8 @@ public static class InstallRoutes
         install.MapGet("/dismissal", DismissAsync);
     }
 
-    /// <summary>A dry run of enrolment: <c>enrolled</c>, <c>ready CLUSTER-ID</c> or <c>refused WHY</c>.</summary>
-    /// <param name="agent">The identity that the machine has now, if any.</param>
-    private static async Task<string> CheckAsync([FromForm] string? token, [FromForm] string? node, [FromForm] string? agent,
-        [FromForm] string? replace, Enrolment enrolment, AgentStore store, CancellationToken cancellationToken)
-    {
-        var found = await store.FindTokenAsync(token ?? "", cancellationToken);
-        var holder = (await store.AllAsync(found?.ClusterId ?? Guid.Empty, cancellationToken)).FirstOrDefault(a => a.Node == node);
-        if (holder is not null && Guid.TryParse(agent, out var id) && id == holder.Id)
-            return "enrolled";
-        if (enrolment.Refusal(found, node ?? "") is { } refusal)
-            return $"refused {refusal}";
-        if (found!.Kind == AgentKinds.Adopt)
-            return "refused This is an adoption token. Use it with clusterportal-agent adopt.";
-        if (found.Kind != AgentKinds.Agent)
-            return "refused The token is for a probe. Use it with \"clusterportal-agent enroll --kind probe\".";
-        return holder is null || replace == "yes" ? $"ready {found.ClusterId:D}"
-            : $"refused Node \"{node}\" is enrolled on another machine. If this machine replaces it, shut that one down first, "
-            + "then run the command again with --replace: after the name of its file, or after \"node.sh\" if you paste it.";
-    }
+    private static Task<string> CheckAsync(IFormCollection form, InstallCheck check, CancellationToken cancellationToken) =>
+        check.AnswerAsync(form["token"].ToString(), Applicant.Of(form), cancellationToken);
 
     /// <summary>
     /// Tells a revoked agent so: the revision that no longer names its node, or 0, and on a second line the cluster's signature. The agents

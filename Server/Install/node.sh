@@ -1,5 +1,6 @@
 #!/bin/sh
-# Installs the ClusterPortal agent from a portal, enrols this machine and starts the agent. It is safe to run again.
+# Installs the ClusterPortal agent from a portal, or upgrades it, enrols or adopts this machine and starts the agent.
+# It is safe to run again.
 set -eu
 PATH=$PATH:/usr/sbin:/sbin
 name=clusterportal-agent
@@ -15,7 +16,8 @@ is_older() { [ "$1" != "$2" ] && printf '%s\n' "$1" "$2" | sort -VC; }
 identity() { sed -n "s/.*\"$1\": *\"\\([^\"]*\\)\".*/\\1/p" "$state/identity.json" 2>/dev/null || true; }
 
 read_options() {
-  portal='' fingerprint='' token_file='' ca_file='' replace=no host=$(uname -n | cut -d. -f1)
+  portal='' fingerprint='' token_file='' ca_file='' replace=no full_name=$(uname -n)
+  host=${full_name%%.*}
   node=$host
   while [ $# -gt 0 ]; do
     if [ "$1" = --replace ]; then replace=yes; shift; continue; fi
@@ -23,7 +25,7 @@ read_options() {
     case $1 in
       --portal) portal=${2%/} ;;
       --fingerprint) fingerprint=$2 ;;
-      --node) node=$2 ;;
+      --node) node=$2 full_name=$2 ;;
       --token-file) token_file=$2 ;;
       --ca-file) ca_file=$2 ;;
       *) fail "$usage" ;;
@@ -44,7 +46,6 @@ read_options() {
 }
 
 check_host() {
-  [ "$(id -u)" -eq 0 ] || refuse "Run the command as root, for example after \"sudo -i\"."
   [ -d /run/systemd/system ] || refuse "This machine does not run systemd. Install the agent's archive and start it yourself."
   machine=$(uname -m)
   case $machine in
@@ -73,23 +74,49 @@ request() { # path below /install, output file, more options of curl
   esac
 }
 
-# Sets enrolled, and proxy if curl used one. The token is not used up yet.
+# The token goes through a pipe, because sudo logs its arguments.
+run_as_root() {
+  have sudo || refuse "Run the command as root. This machine has no sudo."
+  request node.sh "$work/node.sh"
+  printf %s "$token" | sudo --preserve-env=https_proxy,HTTPS_PROXY,all_proxy,ALL_PROXY,no_proxy,NO_PROXY,CURL_CA_BUNDLE \
+    sh "$work/node.sh" "$@" --token-file -
+}
+
+# Without those of the loopback interface, where a real server has the VIPs.
+own_addresses() {
+  if have ip; then
+    ip -o address show scope global | sed -n '/^[0-9]*: lo /d; s/.* inet6\{0,1\} \([^ /]*\).*/\1/p'
+  else
+    hostname -I 2>/dev/null || true
+  fi | head -n 1000 | tr '\n' ' '
+}
+
+# Sets step to enrol, adopt or none, node to this machine's name in the cluster, and proxy if curl used one. The token is not used yet.
 check_token() {
   tunnel=$(printf %s "$token" | request check "$work/answer" -w '%{http_connect}' --data-urlencode token@- \
-    --data-urlencode "node=$node" --data-urlencode "agent=$(identity agentId)" --data "replace=$replace")
+    --data-urlencode "node=$node" --data-urlencode "host=$full_name" --data-urlencode "addresses=$(own_addresses)" \
+    --data-urlencode "agent=$(identity agentId)" --data-urlencode "cluster=$(identity cluster)" \
+    --data-urlencode "member=$(identity node)" --data "replace=$replace")
   proxy=''
   [ "$tunnel" != 200 ] || proxy=${https_proxy:-${HTTPS_PROXY:-${all_proxy:-${ALL_PROXY:-}}}}
   case $proxy in '' | *://*) ;; *) proxy=http://$proxy ;; esac
-  answer=$(cat "$work/answer") enrolled=no
+  answer=$(cat "$work/answer")
   case $answer in
-    enrolled) enrolled=yes ;;
-    'ready '*)
-      [ -z "$(identity clusterId)" ] || [ "$answer $node" = "ready $(identity clusterId) $(identity node)" ] ||
-        refuse "This machine is already enrolled as \"$(identity node)\" of cluster \"$(identity cluster)\" at $(identity portal)." \
-          "To move it, remove the agent's package, delete $state and run the command again." ;;
+    enrolled) step=none node=$(identity node) ;;
+    adopt) step=adopt node=$(identity node) ;;
+    'ready '*' '*) step=enrol node=${answer#ready * }; check_identity "$answer" ;;
+    'ready '*) step=enrol; check_identity "$answer $node" ;;
     'refused '*) refuse "${answer#refused }" ;;
     *) refuse "$portal does not answer like a ClusterPortal. Check the URL." ;;
   esac
+}
+
+check_identity() { # ready CLUSTER-ID NODE
+  [ -n "$(identity clusterId)" ] && [ "$1" != "ready $(identity clusterId) $(identity node)" ] || return 0
+  [ -n "$(identity portal)" ] || refuse "This machine runs the cluster \"$(identity cluster)\" without a portal." \
+    "To keep that cluster, choose \"Adopt a cluster\" in the dashboard. Otherwise remove the agent's package and delete $state."
+  refuse "This machine is already enrolled as \"$(identity node)\" of cluster \"$(identity cluster)\" at $(identity portal)." \
+    "To move it, remove the agent's package, delete $state and run the command again."
 }
 
 offered() { sed 's/^[0-9a-f]* [ *]//' "$work/SHA256SUMS" | grep -x "$1" | sort -V | tail -n 1; }
@@ -170,16 +197,20 @@ TEXT
   set_value proxy "$proxy"
 }
 
-enrol() {
-  set -- --portal "$portal" --node "$node" --config "$work/agent.conf" --token-file -
+use_token() { # the agent's command and its options
+  set -- "$@" --portal "$portal" --config "$work/agent.conf" --token-file -
   [ -z "$fingerprint" ] || set -- "$@" --fingerprint "$fingerprint"
-  printf %s "$token" | "$agent" enroll "$@" || fail "Enrolment failed. Correct the cause above and run the command again."
-  [ "$node" = "$host" ] || printf 'Note: the host name of this machine is "%s", and it is now node "%s".\n' "$host" "$node"
+  printf %s "$token" | "$agent" "$@" || fail "Enrolment failed. Correct the cause above and run the command again."
+}
+
+enrol() {
+  use_token enroll --node "$node"
+  [ "${node%%.*}" = "$host" ] || printf 'Note: the host name of this machine is "%s", and it is now node "%s".\n' "$host" "$node"
 }
 
 start() {
   changed=no
-  [ "$enrolled" = yes ] || changed=yes
+  [ "$step" != enrol ] || changed=yes
   if [ ! -e "$settings" ] || [ "$(cat "$settings")" != "$(cat "$work/agent.conf")" ]; then
     mkdir -p "${settings%/*}"
     install -m 0600 "$work/agent.conf" "$settings.new" # a proxy's URL may hold a password
@@ -202,11 +233,16 @@ main() {
   work=$(mktemp -d) undo=no
   trap '[ "$undo" = no ] || remove_package; rm -rf "$work"' EXIT
   trap 'exit 1' HUP INT TERM
+  if [ "$(id -u)" -ne 0 ]; then run_as_root "$@"; return; fi
   check_token
   choose_package
   draft_settings
   install_package
-  if [ "$enrolled" = yes ]; then echo "This machine is already enrolled."; else enrol; fi
+  case $step in
+    none) echo "This machine is already enrolled." ;;
+    enrol) enrol ;;
+    adopt) use_token adopt ;;
+  esac
   undo=no
   start
 }

@@ -12,7 +12,7 @@ namespace ClusterPortal.Server.Operations;
 /// <summary>Runs a take-over, its preflight alone, or a hand-back as an operation.</summary>
 public sealed class CutOverService(
     LiveClusters live, AgentCommands agents, OperationRunner runner, RevisionStore revisions, TopologyService topologies,
-    TimeProvider time)
+    WatchEnding watchEnding, TimeProvider time)
 {
     private const int MostRevisions = 20;
 
@@ -76,6 +76,8 @@ public sealed class CutOverService(
         while (true)
         {
             var cluster = live.Find(run.ClusterId) ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
+            if (cluster.Head.IsWatched && run.Now.Kind == OperationKind.TakeOver)
+                await watchEnding.RunAsync(run, cluster);
             var revision = new CutOverRevision(cluster);
             try
             {
@@ -143,7 +145,8 @@ public sealed class CutOverService(
         var earlier = new List<ClusterTopology>();
         foreach (var number in latest.Select(revision => revision.Number).Union([1]).Order())
         {
-            if (await revisions.FindAsync(head.Id, number, cancellation) is { } found)
+            // An outline lacks most settings, so every difference from the files would pass for somebody's edit.
+            if (await revisions.FindAsync(head.Id, number, cancellation) is { Topology.Incomplete: not true } found)
                 earlier.Add(found.Topology);
         }
 

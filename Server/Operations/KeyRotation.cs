@@ -4,6 +4,7 @@ using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.CutOver;
 
 namespace ClusterPortal.Server.Operations;
 
@@ -25,6 +26,8 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
         ArgumentNullException.ThrowIfNull(cluster);
         if (!actor.Has(Roles.Admin))
             return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Only an admin may rotate keys.");
+        if (cluster.Head.IsWatched)
+            return Answers.Not<ClusterOperation>(Codes.Conflict, WatchedTopology.NotTakenOver);
         if (cluster.Head.Unknown.Count > 0)
             return new(null, UnknownRevisions.Refusal(cluster.Head.Unknown.Values));
         var held = cluster.Head.Keys.Keys.Select(k => k.Id).ToHashSet();

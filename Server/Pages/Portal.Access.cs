@@ -52,7 +52,11 @@ public sealed partial class Portal
 
     [FiltersClusters]
     public Task<IReadOnlyList<EnrollmentTokenInfo>> EnrollmentTokens(CancellationToken cancellationToken = default) =>
-        ListAsync(() => agents.TokensAsync(limit: 200, Actor.Rights.ClustersWith(Roles.Admin), cancellationToken));
+        ListAsync(() => enrolment.NewestAsync(Actor, cancellationToken));
+
+    [FiltersClusters]
+    public Task<Answer<bool>> RevokeEnrollmentToken(Guid id, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, actor => enrolment.RevokeAsync(actor, id, cancellationToken));
 
     [FiltersClusters]
     public Task<IReadOnlyList<AuditEntry>> Audit(int limit, CancellationToken cancellationToken = default) => ListAsync(() =>

@@ -26,8 +26,8 @@ public sealed partial class Portal(
     AdmissionService admission, WhatIfService whatIf, OperationStore operationStore, ExportService exports,
     TrafficService traffic, ConnectionService connectionLists, AvailabilityService availability, IncidentService incidents,
     ReadinessService readiness, SealingKey sealing, DatabaseFailureLog failures,
-    Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
-    UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
+    Past past, DemonstrationService demonstration, EventStore events, AccessStore access, AuditLog audit,
+    UserService users, EnrolmentTokens enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
     IncidentFiles incidentFiles, DrainOrigins drains, AcknowledgementService acknowledgements, AlertSettingsService alertSettings,
     Audience audience, AlertTest alertTest, SilenceService silences, RecipientEdits recipients, MailServerService mail,
     NavigationManager navigation) : IPortal
@@ -129,7 +129,15 @@ public sealed partial class Portal(
         AsAsync(Roles.Admin, async actor =>
         {
             var kind = isProbe ? AgentKinds.Probe : AgentKinds.Agent;
-            var created = await enrolment.CreateTokenAsync(actor, cluster, node, kind, minutes, cancellationToken);
+            var created = await enrolment.CreateAsync(actor, new(cluster, kind, minutes) { Node = node }, cancellationToken);
+            return nodeCommand.AddTo(created, navigation.BaseUri);
+        });
+
+    public Task<Answer<CreatedEnrollmentToken>> CreateSharedCommand(
+        string cluster, string kind, int machines, int minutes, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, async actor =>
+        {
+            var created = await enrolment.CreateAsync(actor, new(cluster, kind, minutes) { Machines = machines }, cancellationToken);
             return nodeCommand.AddTo(created, navigation.BaseUri);
         });
 

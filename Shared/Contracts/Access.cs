@@ -42,18 +42,28 @@ public sealed record CreatedToken(TokenInfo Token, string Secret);
 /// <param name="Id">Identifies the token. It is not the secret.</param>
 /// <param name="Cluster">The cluster that it admits a node to.</param>
 /// <param name="Node">Only this node may use it; null: any node of the cluster's topology.</param>
-/// <param name="Kind">What it enrols: agent, probe or adopt.</param>
+/// <param name="Kind">What it enrols: agent, probe, adopt or watch.</param>
 /// <param name="CreatedAt">When it was issued.</param>
 /// <param name="ExpiresAt">When it stops being valid.</param>
-/// <param name="UsedAt">When it was used; null: not yet.</param>
-/// <param name="UsedBy">The node that used it.</param>
-public sealed record EnrollmentTokenInfo(Guid Id, string Cluster, string? Node, string Kind, DateTimeOffset CreatedAt, DateTimeOffset ExpiresAt, DateTimeOffset? UsedAt, string? UsedBy);
+/// <param name="UsedAt">When it was last used; null: not yet.</param>
+/// <param name="UsedBy">The node that used it last.</param>
+public sealed record EnrollmentTokenInfo(Guid Id, string Cluster, string? Node, string Kind, DateTimeOffset CreatedAt, DateTimeOffset ExpiresAt, DateTimeOffset? UsedAt, string? UsedBy)
+{
+    /// <value>How many machines may use it. Absent: one.</value>
+    public int? Machines { get; init; }
+
+    /// <value>The nodes that it has enrolled.</value>
+    public IReadOnlyList<string> UsedFor { get; init; } = [];
+
+    /// <value>When it was revoked. Absent: it was not.</value>
+    public DateTimeOffset? RevokedAt { get; init; }
+}
 
 /// <param name="Token">The token as it is listed later.</param>
 /// <param name="Secret">What the agent presents to enrol. It is shown only once.</param>
 public sealed record CreatedEnrollmentToken(EnrollmentTokenInfo Token, string Secret)
 {
-    /// <value>The shell command that uses this token; run it on the node as root. It contains the secret.</value>
+    /// <value>The shell command that uses this token; run it on the node as root, or as a user who may use sudo. It contains the secret.</value>
     public string? Command { get; init; }
 
     /// <value><see cref="Command"/> for a file: it passes the file's arguments on, such as --replace.</value>

@@ -43,7 +43,7 @@ public interface IAgentClient
 
 /// <param name="AgentVersion">As in <c>clusterportal-agent --version</c>.</param>
 /// <param name="Incarnation">Random at every start of the agent, hex.</param>
-/// <param name="RevisionNumber">0: none on disk.</param>
+/// <param name="RevisionNumber">0: none on disk, or one that is only for watching.</param>
 /// <param name="OnTrial">As <see cref="RevisionEnvelope.OnTrial"/>.</param>
 public sealed record AgentHello(string AgentVersion, string Incarnation, long RevisionNumber, string RevisionHash, bool OnTrial = false)
 {
@@ -55,6 +55,9 @@ public sealed record AgentHello(string AgentVersion, string Incarnation, long Re
 
     /// <value>The agent understands <see cref="IAgentClient.SetPace"/>.</value>
     public bool TakesPace { get; init; }
+
+    /// <value>The agent obeys <see cref="RevisionEnvelope.ForWatching"/>. An older one might take the VIPs.</value>
+    public bool CanWatch { get; init; }
 
     /// <value>The URL that a probe requests to measure downtime.</value>
     public Uri? ProbeUrl { get; init; }

@@ -16,6 +16,7 @@ public static class AuditAction
     public const string CreateToken = "create-token";
     public const string RevokeToken = "revoke-token";
     public const string CreateEnrollmentToken = "create-enrollment-token";
+    public const string RevokeEnrollmentToken = "revoke-enrollment-token";
     public const string Enroll = "enroll";
     public const string RevokeAgent = "revoke-agent";
     public const string CreateCluster = "create-cluster";

@@ -29,6 +29,10 @@ public sealed record RevisionEnvelope
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnTrial { get; init; }
 
+    /// <value>Its secrets are hidden, and its holder only observes. The next revision replaces it, whatever its number.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ForWatching { get; init; }
+
     /// <value>Only without a portal. Not signed, because every member has the signing key. Agents up to 0.4.0 drop it.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RevisionLineage? Lineage { get; init; }

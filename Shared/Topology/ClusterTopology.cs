@@ -14,6 +14,9 @@ public sealed record ClusterTopology
 
     public string? Description { get; init; }
 
+    /// <value>True: it describes other software's cluster well enough to watch it, but not to take it over.</value>
+    public bool? Incomplete { get; init; }
+
     public Timing Timing { get; set; } = new();
 
     public Quorum Quorum { get; set; } = new();

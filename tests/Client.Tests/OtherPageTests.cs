@@ -184,8 +184,8 @@ public sealed class OtherPageTests : Circuit
     {
         Portal.Status = Samples.Healthy() with { Nodes = [.. Samples.Healthy().Nodes.Select(n => n with { Enrolled = n.Name != "web1" })] };
         var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
-        page.FindAll("button").Single(b => b.TextContent == "Create the command for web1").Click();
-        Assert.Equal(["enrol web-pair web1 60"], Portal.Calls);
+        page.FindAll("button").Single(b => b.TextContent.Trim() == "Create the command").Click();
+        Assert.Equal(["agent web-pair on 1 machines 60"], Portal.Calls);
         Assert.Contains("echo enrol_secret_once", page.Find("pre").TextContent);
     }
 

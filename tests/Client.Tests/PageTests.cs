@@ -81,10 +81,10 @@ public sealed class PageTests : Circuit
     }
 
     [Fact]
-    public void An_empty_overview_leads_to_the_import()
+    public void An_empty_overview_offers_three_ways_in()
     {
         Portal.Clusters = [];
-        Assert.Equal("import", Render<Overview>().Find(".empty a").GetAttribute("href"));
+        Assert.Equal(["watch", "new", "adopt"], Render<Overview>().FindAll(".ways a").Select(way => way.GetAttribute("href")));
     }
 
     [Theory]

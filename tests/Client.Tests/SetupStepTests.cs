@@ -17,7 +17,9 @@ public sealed class SetupStepTests : Circuit
         var page = Visit();
         Assert.Contains("1 of 4 installed", page.Find(".enrol [aria-current=step]").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll(".enrol .bad"));
-        page.Find(".enrol [data-node=web1] button").Click();
+        page.Find(".enrol .line button").Click();
+        Assert.Equal(["agent web-pair on 3 machines 60"], Portal.Calls);
+        Assert.Contains("Works on 3 machines, for 60 minutes.", page.Find(".enrol .command").TextContent, StringComparison.Ordinal);
 
         Portal.Push(Samples.Healthy());
 

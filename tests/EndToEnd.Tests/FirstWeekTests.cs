@@ -54,7 +54,7 @@ public sealed class FirstWeekTests : IAsyncLifetime, IDisposable
     {
         await Page.GotoAsync(_demo.SignInLink);
         await Page.Locator("form[action='account/once'] button").ClickAsync();
-        await Page.Locator("main[data-interactive] .empty").GetByText("New cluster…").ClickAsync();
+        await Page.Locator("main[data-interactive] .ways").GetByText("New cluster…").ClickAsync();
         await Page.Locator("button[name=Lvs]").ClickAsync();
         await Page.GetByLabel("Name of the cluster").FillAsync("shop");
         await Page.GetByLabel("Virtual IP (VIP)").FillAsync("192.168.2.254");
@@ -75,15 +75,14 @@ public sealed class FirstWeekTests : IAsyncLifetime, IDisposable
 
     private async Task EnrolTheNodesAsync()
     {
+        await PressAsync("Create the command");
+        var command = await Page.Locator(".enrol pre").TextContentAsync();
         foreach (var node in Nodes)
         {
-            await PressAsync("Create the command for " + node);
-            var command = await Page.Locator($".enrol [data-node='{node}'] pre").TextContentAsync();
-
             // The demo's machines have no route to the portal, and reach it through a Unix socket instead.
             var socket = $"unix:{_demo.Folder}/run/portal.sock";
             var overSocket = command!.Replace(_demo.Address.OriginalString, socket, StringComparison.Ordinal);
-            var script = $"PATH=$0/out/demo-agent:$PATH; mkdir -p \"$1\"; {overSocket} --state-dir \"$1\"";
+            var script = $"PATH=$0/out/demo-agent:$PATH; mkdir -p \"$1\"; {overSocket} --node {node} --state-dir \"$1\"";
             await Child.RunAsync(0, "sh", "-c", script, _demo.Repository, Path.Combine(_demo.Folder, "nodes", node));
         }
 

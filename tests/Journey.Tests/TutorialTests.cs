@@ -23,7 +23,7 @@ public sealed class TutorialTests(ITestOutputHelper output)
             await visit.SeesAsync("h1", "Clusters");
             lab.Follow("--from", "Create the cluster", "--until", "Install the agents");
             await visit.Page.Locator("h2").GetByRole(AriaRole.Link, new() { Name = Cluster }).ClickAsync();
-            await visit.PressAsync("Create the command for node1");
+            await visit.PressAsync("Create the command");
             await visit.SeesAsync("main", "curl ");
         });
 

@@ -46,10 +46,13 @@ public sealed class TestAgent : IAsyncDisposable
         return await client.PostAsJsonAsync("/api/v1/enroll", new EnrollRequest(token, node, PublicKey(key)));
     }
 
-    public static async Task<TestAgent> ConnectAsync(PortalFixture portal, string cluster, string node, string kind = "agent")
+    public static async Task<TestAgent> ConnectAsync(PortalFixture portal, string cluster, string node, string kind = "agent") =>
+        await ConnectWithAsync(portal, await TokenAsync(portal, cluster, node, kind), node);
+
+    public static async Task<TestAgent> ConnectWithAsync(PortalFixture portal, string token, string node)
     {
         var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var answer = await EnrolAsync(portal, await TokenAsync(portal, cluster, node, kind), node, key);
+        using var answer = await EnrolAsync(portal, token, node, key);
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
         var identity = (await answer.Content.ReadFromJsonAsync<EnrollResponse>())!;
         var address = PortalAddress.Parse(portal.Address.ToString());

@@ -71,7 +71,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _peers.Serve(Control.AnswerMember);
         Duties = new(status, _revisions, Control)
         {
-            Held = () => new(Memory.Revision, Memory.Keys),
+            Held = () => new(Memory.MemberRevision, Memory.Keys),
             Judged = _loop.Judged,
             Signals = _state.Signals,
         };

@@ -36,8 +36,11 @@ internal sealed class StatusReporter(StatePart state, AgentCounters agentCounter
             [.. asked.Where(node => !answers.ContainsKey(node))]);
     }
 
-    public AgentHello Hello() => new(
-        AgentVersion.Text, Incarnation, _memory.Revision?.Number ?? 0, _memory.Revision?.Hash ?? "", _memory.Revision?.OnTrial ?? false);
+    public AgentHello Hello()
+    {
+        var held = _memory.MemberRevision;
+        return new(AgentVersion.Text, Incarnation, held?.Number ?? 0, held?.Hash ?? "", held?.OnTrial ?? false) { CanWatch = true };
+    }
 
     public NodeReport Report() => _memory.Redactor.Clean(Complete());
 

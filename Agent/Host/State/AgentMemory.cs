@@ -44,6 +44,9 @@ public sealed class AgentMemory
 
     public RevisionEnvelope? Revision { get; private set; }
 
+    /// <summary>The revision, unless it is only for watching: the portal's history has no such document to compare it with.</summary>
+    public RevisionEnvelope? MemberRevision => Revision is { ForWatching: false } revision ? revision : null;
+
     public ClusterTopology? Topology { get; private set; }
 
     /// <summary>Hides the secrets of this revision and of earlier ones.</summary>

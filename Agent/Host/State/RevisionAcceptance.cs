@@ -27,9 +27,11 @@ public readonly record struct RevisionAcceptance(ClusterTopology? Topology, Sent
                 return Refuse($"the portal's key in identity.json cannot be used; enrol again");
         }
 
-        if ((offered.Number, offered.Hash) == (held?.Number, held?.Hash))
+        if ((offered.Number, offered.Hash, offered.ForWatching) == (held?.Number, held?.Hash, held?.ForWatching))
             return default;
-        if (held is not null && RevisionOrder.Objection(offered, held) is { } objection)
+        if (offered.ForWatching && held is { ForWatching: false })
+            return Refuse($"it is only for watching, and this node is a member");
+        if (held is { ForWatching: false } && RevisionOrder.Objection(offered, held) is { } objection)
             return Refuse(objection);
         var parsed = CanonicalJson.Parse(offered.Document);
         return parsed.Topology is { } topology ? new(topology, null) : Refuse($"its document cannot be read: {parsed.Problems[0].Message}");

@@ -57,7 +57,7 @@ internal sealed class StatePart : IReportSource, IDisposable
     public NodeReport AddTo(NodeReport report) => report with
     {
         RevisionNumber = Memory.Revision?.Number ?? 0,
-        RevisionHash = Memory.Revision?.Hash ?? "",
+        RevisionHash = Memory.MemberRevision?.Hash ?? "",
         KeyIds = Memory.Keys is { } ring ? [ring.SendWith, .. ring.Keys.Select(k => (int)k.Id).Where(id => id != ring.SendWith)] : [],
         Warnings = [.. report.Warnings, .. Warnings(), .. Memory.LostEdits.Warnings, .. Events.Flaps.Warnings()],
     };

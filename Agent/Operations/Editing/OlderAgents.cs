@@ -31,6 +31,8 @@ public static class OlderAgents
 
     private static IEnumerable<string> NewInSeventh(ClusterTopology topology)
     {
+        if (topology.Incomplete == true)
+            yield return "incomplete";
         if (topology.Timing.HoldMs is not null)
             yield return "holdMs";
         if (topology.Alerts.Command is not null)

@@ -12,6 +12,14 @@ namespace ClusterPortal.Client.Cli.Commands;
 /// <summary>create and delete.</summary>
 internal static class AccessCommands
 {
+    private const int Pair = 2;
+
+    private static readonly Option<int?> Machines = new("--machines")
+    {
+        Description = "How many machines may use it, within an hour. Default: all nodes of the topology, or 2 for a new cluster.",
+        HelpName = "count",
+    };
+
     private static readonly Option<string> SecretFile = new("--secret-file")
     {
         Description = "A new file for the result, with mode 0600. Tokens are never printed.",
@@ -35,9 +43,10 @@ internal static class AccessCommands
                     ["days"] = session.Args.GetValue(days),
                 })),
             UserCommands.Create(),
-            ForNode("node-command", "Create the shell command that installs, enrols and starts a node's agent.", member: "command"),
+            ForNode("node-command", "Create the shell command that installs, enrols or upgrades the nodes' agents.", member: "command"),
             ForNode("enrollment-token", "Create a token for clusterportal-agent enroll.", member: "secret"),
             Adoption(),
+            Watching(),
         };
     }
 
@@ -50,8 +59,9 @@ internal static class AccessCommands
         };
         var node = new Argument<string>("node") { Description = "The node." };
         var token = new Argument<Guid>("id") { Description = "The token's id; \"get tokens\" lists them." };
+        var enrolment = new Argument<Guid>("id") { Description = "The token's id; \"get enrollment-tokens\" lists them." };
         var user = new Argument<string>("name") { Description = "The user." };
-        return new Command("delete", "Delete a cluster or a user, or revoke an agent or an API token.")
+        return new Command("delete", "Delete a cluster or a user, or revoke an agent or a token.")
         {
             Session.Run(new Command("cluster", "Delete a cluster and revoke its agents.") { cluster, force }, session =>
                 DeleteClusterAsync(session, session.Args.GetRequiredValue(cluster), session.Args.GetValue(force))),
@@ -60,6 +70,8 @@ internal static class AccessCommands
                 DeleteAsync(session, UserCommands.PathOf(session.Args.GetRequiredValue(user)), query: "")),
             Session.Run(new Command("token", "Revoke an API token.") { token }, session =>
                 DeleteAsync(session, $"tokens/{session.Args.GetValue(token)}", query: "")),
+            Session.Run(new Command("enrollment-token", "Revoke an install command. The machines that used it stay.") { enrolment },
+                session => SendDeleteAsync(session, $"enrollment-tokens/{session.Args.GetValue(enrolment)}")),
         };
 
         async Task RevokeAgentAsync(Session session)
@@ -84,30 +96,52 @@ internal static class AccessCommands
         }
     }
 
+    /// <summary>Without a node, the result serves all nodes of the cluster.</summary>
     private static Command ForNode(string name, string description, string member)
     {
-        var node = new Argument<string>("node") { Description = "The node that may use it, within an hour." };
-        return Session.Run(new Command(name, description) { node, SecretFile }, async session =>
-            await CreateAsync(session, "enrollment-tokens", member, new JsonObject
-            {
-                ["cluster"] = (await session.Portal.GetAsync(await session.ClusterAsync()))["name"]?.DeepClone(),
-                ["node"] = session.Args.GetValue(node),
-            }));
+        var node = OptionalNode();
+        return Session.Run(new Command(name, description) { node, Machines, SecretFile }, async session =>
+        {
+            var status = CliJson.Read<ClusterStatus>(await session.Portal.GetAsync(await session.ClusterAsync() + "/status"));
+            var body = Terms(session, status.Cluster.Name, session.Args.GetValue(node), usualMachines: status.Topology.Nodes.Count);
+            await CreateAsync(session, "enrollment-tokens", member, body);
+        });
     }
 
     /// <summary>The cluster is named in full, because the portal does not know it yet.</summary>
     private static Command Adoption()
     {
         var cluster = new Argument<string>("name") { Description = "The running cluster's name." };
-        var node = new Argument<string>("node") { Description = "The node that may use it, within an hour." };
-        const string Description = "Create the shell command that moves a node's running cluster to this portal.";
-        return Session.Run(new Command("adoption-command", Description) { cluster, node, SecretFile }, session =>
-            CreateAsync(session, "enrollment-tokens", "command", new JsonObject
-            {
-                ["cluster"] = session.Args.GetValue(cluster),
-                ["node"] = session.Args.GetValue(node),
-                ["kind"] = "adopt",
-            }));
+        var node = OptionalNode();
+        const string Description = "Create the shell command that moves a running cluster to this portal.";
+        return Session.Run(new Command("adoption-command", Description) { cluster, node, Machines, SecretFile }, session =>
+            CreateOfKindAsync(session, "adopt", Terms(session, session.Args.GetRequiredValue(cluster), session.Args.GetValue(node), Pair)));
+    }
+
+    private static Command Watching()
+    {
+        var cluster = new Argument<string>("name") { Description = "A name for the cluster." };
+        const string Description = "Create the shell command that lets this portal watch keepalived, heartbeat or Pacemaker.";
+        return Session.Run(new Command("watch-command", Description) { cluster, Machines, SecretFile }, session =>
+            CreateOfKindAsync(session, "watch", Terms(session, session.Args.GetRequiredValue(cluster), node: null, Pair)));
+    }
+
+    private static Argument<string?> OptionalNode() =>
+        new("node") { Description = "The only node that may use it. Default: all nodes.", Arity = ArgumentArity.ZeroOrOne };
+
+    private static JsonObject Terms(Session session, string cluster, string? node, int usualMachines)
+    {
+        var terms = new JsonObject { ["cluster"] = cluster, ["node"] = node };
+        var machines = session.Args.GetValue(Machines);
+        if (node is null || machines is not null) // older portals refuse the field
+            terms["machines"] = machines ?? usualMachines;
+        return terms;
+    }
+
+    private static Task CreateOfKindAsync(Session session, string kind, JsonObject terms)
+    {
+        terms["kind"] = kind;
+        return CreateAsync(session, "enrollment-tokens", "command", terms);
     }
 
     /// <summary>The file is created first: the portal shows a secret only once.</summary>
@@ -130,8 +164,9 @@ internal static class AccessCommands
             }
         }
 
+        var where = body["machines"] is { } machines ? $"on up to {machines} machines, within an hour" : "on the node as root";
         session.Printer.Print(created["token"] ?? new JsonObject(), () =>
-            [member == "command" ? $"The command is in {target}. Run it on the node as root." : $"The token is in {target}."]);
+            [member == "command" ? $"The command is in {target}. Run it {where}." : $"The token is in {target}."]);
     }
 
     private static async Task DeleteAsync(Session session, string path, string query) =>

@@ -40,7 +40,7 @@ internal static class GetCommand
         OfPortal("tokens", "List the API tokens, without their secrets.",
             new("id", "name", "role", "clusters", "expires=expiresAt", "used=lastUsed")),
         OfPortal("enrollment-tokens", "List the enrolment tokens, without their secrets.",
-            new("cluster", "node", "kind", "expires=expiresAt", "used-by=usedBy")),
+            new("cluster", "node", "kind", "expires=expiresAt", "used-by=usedFor", "machines", "id")),
         OfPortal("audit", "Show the audit log, newest first.",
             new("at", "who", "address", "what", "cluster", "result", "detail"), most: 1_000),
     ]);

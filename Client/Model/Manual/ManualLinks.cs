@@ -21,6 +21,8 @@ public static class ManualLinks
         "revisions" => "/changes",
         "new" => "#set-up",
         "import" => "/guides/migration",
+        "watch" => "/guides/watch",
+        "adopt" => "/install#nodes",
         "access" or "password" => "/security#users-and-tokens",
         "audit" => "/security#audit-log",
         _ => "",

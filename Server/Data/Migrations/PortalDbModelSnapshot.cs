@@ -389,6 +389,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("bigint")
                         .HasColumnName("head");
 
+                    b.Property<bool>("IsWatched")
+                        .HasColumnType("boolean")
+                        .HasColumnName("is_watched");
+
                     b.Property<string>("Name")
                         .IsRequired()
                         .HasColumnType("text")
@@ -583,9 +587,17 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("text")
                         .HasColumnName("kind");
 
+                    b.Property<int?>("Machines")
+                        .HasColumnType("integer")
+                        .HasColumnName("machines");
+
                     b.Property<string>("Node")
                         .HasColumnType("text")
                         .HasColumnName("node");
+
+                    b.Property<DateTimeOffset?>("RevokedAt")
+                        .HasColumnType("timestamp with time zone")
+                        .HasColumnName("revoked_at");
 
                     b.Property<DateTimeOffset?>("UsedAt")
                         .HasColumnType("timestamp with time zone")
@@ -594,6 +606,11 @@ namespace ClusterPortal.Server.Data.Migrations
                     b.Property<string>("UsedBy")
                         .HasColumnType("text")
                         .HasColumnName("used_by");
+
+                    b.PrimitiveCollection<List<string>>("UsedFor")
+                        .IsRequired()
+                        .HasColumnType("text[]")
+                        .HasColumnName("used_for");
 
                     b.HasKey("Id")
                         .HasName("pk_enrollment_tokens");

@@ -27,13 +27,14 @@ public sealed class AdoptionStore(
             .SingleOrDefaultAsync(cancellationToken);
         if (await ObstacleAsync(db, row, agent, topology.Name, cancellationToken) is { } obstacle)
             return Answers.Not<ClusterHead>(Codes.Conflict, obstacle);
-        if (!await AgentStore.UseAsync(db, token, agent.Node, now, cancellationToken))
-            return Answers.Not<ClusterHead>(Codes.Refused, AgentStore.TokenGone);
+        if (!await EnrollmentTokenStore.UseAsync(db, token, agent.Node, now, cancellationToken))
+            return Answers.Not<ClusterHead>(Codes.Refused, EnrollmentTokenStore.Gone);
         var by = Sentence.Text($"token of {token.CreatedBy}");
         if (row is null)
             row = await CreateAdoptedAsync(db, held, topology, now, cancellationToken);
         else if (row.DeletedAt is not null)
             await UndeleteAsync(db, row, by, cancellationToken);
+        row.IsWatched = false; // a restored database may be from before the take-over
         await AgentStore.EnrolAdoptedAsync(db, agent, now, cancellationToken);
         await recovery.ReconcileAsync(db, row, held, cancellationToken);
         if (row.TrialBase is not null && await ClusterRecords.IsLeftAsync(db, row.Id, cancellationToken))

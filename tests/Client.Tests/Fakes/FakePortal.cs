@@ -320,6 +320,19 @@ public sealed partial class FakePortal : IPortal
     public Task<IReadOnlyList<EnrollmentTokenInfo>> EnrollmentTokens(CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<EnrollmentTokenInfo>>([new(Guid.Empty, "web-pair", "web1", "agent", Now.AddMinutes(-5), Now.AddMinutes(55), null, null)]);
 
+    public Task<Answer<bool>> RevokeEnrollmentToken(Guid id, CancellationToken cancellationToken = default) =>
+        Give($"revoke enrolment {id}", true);
+
+    public Task<Answer<CreatedEnrollmentToken>> CreateSharedCommand(
+        string cluster, string kind, int machines, int minutes, CancellationToken cancellationToken = default) =>
+        Give($"{kind} {cluster} on {machines} machines {minutes}", new CreatedEnrollmentToken(
+            new(Guid.Empty, cluster, null, kind, Now, Now.AddMinutes(minutes), null, null) { Machines = machines }, "enrol_secret_once")
+        {
+            Command = "echo enrol_secret_once | enrol",
+            PortalUrl = "http://localhost",
+            Installs = HasDownloads,
+        });
+
     public Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(
         string cluster, string? node, int minutes, bool isProbe = false, CancellationToken cancellationToken = default) =>
         Give($"enrol {cluster} {node} {minutes}{(isProbe ? " as probe" : "")}", new CreatedEnrollmentToken(

@@ -15,6 +15,8 @@ public static class SetupStops
         new("new", "/new"),
         new("new-lvs", "/new", FillLvsAsync),
         new("new-database", "/new", page => ChooseRecipeAsync(page, "Database")),
+        new("watch", "/watch", CreateCommandAsync),
+        new("adopt", "/adopt"),
         new("import", "/import"),
         new("import-report", "/import", PreviewAsync),
         new("incidents", Pair + "incidents", ExportAsync),
@@ -77,5 +79,12 @@ public static class SetupStops
         await page.Locator("[name=to]").FillAsync("ops@example.net");
         await page.Locator("#test button").ClickAsync();
         await page.Locator("#test .notice").WaitForAsync();
+    }
+
+    private static async Task CreateCommandAsync(IPage page)
+    {
+        await page.Locator("[name=cluster]").FillAsync("shop");
+        await page.Locator("main button[type=submit]").ClickAsync();
+        await page.Locator(".command pre").WaitForAsync();
     }
 }

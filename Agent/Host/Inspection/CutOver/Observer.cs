@@ -17,7 +17,8 @@ namespace ClusterPortal.Agent.Host.Inspection.CutOver;
 
 /// <summary>
 /// Observe mode. A node that has never been online, and has a predecessor or is on standby, changes nothing: it starts neither the loop
-/// nor the director. <see cref="Look"/> and <see cref="Join"/> run on <see cref="Worker"/>.
+/// nor the director. The same holds for any node of a watched cluster. <see cref="Look"/> and <see cref="Join"/>
+/// run on <see cref="Worker"/>.
 /// </summary>
 internal sealed class Observer(
     DaemonParts parts, AgentMemory memory, Inheritance inheritance, Director director, ProgramRunner programs, EventLog events)
@@ -64,6 +65,13 @@ internal sealed class Observer(
 
     public bool DeclaredStandby => memory.Topology?.Nodes.Any(n => n.Name == parts.Identity.Node && n.Standby) == true;
 
+    /// <value>Why nothing may end the observing, not even by force; null: something may.</value>
+    public Sentence? Bar => memory.Topology?.Incomplete == true ? WatchedTopology.NotComplete
+        : IsWatcher ? WatchedTopology.NotTakenOver
+        : null;
+
+    private bool IsWatcher => memory.Revision is { ForWatching: true };
+
     private bool Standby => memory.Standby || DeclaredStandby;
 
     public List<Predecessor> Predecessors() => parts.SeesPredecessors ? Predecessor.Find() : [];
@@ -77,7 +85,8 @@ internal sealed class Observer(
     public bool Holds(ClusterTopology topology, bool succeeds)
     {
         var released = Released;
-        if (!released && !_decided.Task.IsCompleted && !succeeds && File.Load().Record is null && !parts.State.HasBeenOnline())
+        var isNew = !released && !_decided.Task.IsCompleted && !succeeds && File.Load().Record is null && !parts.State.HasBeenOnline();
+        if (isNew || (IsWatcher && !Observing))
             Decide(topology);
         _decided.TrySetResult();
         if (released)
@@ -171,7 +180,7 @@ internal sealed class Observer(
     private void Decide(ClusterTopology topology)
     {
         var found = Predecessor.Names(Predecessors());
-        if (found.Count == 0 && !Standby)
+        if (found.Count == 0 && !Standby && !IsWatcher)
             return;
         File.Insist(_ => new CutOverRecord
         {
@@ -202,7 +211,7 @@ internal sealed class Observer(
             var seen = Look();
             if (!ReferenceEquals(seen.Host.Topology, memory.Topology))
                 return; // the newer revision has queued a look of its own
-            if (seen.EndsObserving(File.Record!, Standby) && !_end.IsCancellationRequested)
+            if (Bar is null && seen.EndsObserving(File.Record!, Standby) && !_end.IsCancellationRequested)
             {
                 Join([], fresh: false);
                 return;

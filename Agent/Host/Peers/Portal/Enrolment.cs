@@ -67,7 +67,7 @@ public static class Enrolment
         ArgumentNullException.ThrowIfNull(portal);
         using var key = state.ReadKey();
         if (key is null || state.ReadIdentity() is not { } old || state.ReadKeyRing() is not { } keys
-            || state.ReadRevision() is not { } revision
+            || state.ReadRevision() is not { ForWatching: false } revision
             || RevisionAcceptance.Judge(revision, held: null, old.SignerOf(revision)).Topology is null)
         {
             throw new AgentException($"{state.Path} holds no complete cluster to adopt. Adopt the other nodes, then enrol this one.");
