@@ -62,7 +62,7 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("includer missing.conf", "192.0.2.21")]
+    [InlineData("vrrp_instance B {\n virtual_ipaddress {\n 192.0.2.300/24\n }\n}", "192.0.2.21")]
     [InlineData("", "192.0.2.23")]
     public async Task Files_that_the_import_refuses_are_shown_and_prevent_the_take_over_until_they_are_corrected(string line, string server)
     {
