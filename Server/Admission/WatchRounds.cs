@@ -40,7 +40,8 @@ public sealed partial class WatchRounds(
         return new(Task.Run(() => CollectAsync(head, machines, last.Digest, cancellationToken), cancellationToken), now, connected);
     }
 
-    private async Task<string> CollectAsync(ClusterHead head, List<string> machines, Task<string> last, CancellationToken cancellationToken)
+    private async Task<string> CollectAsync(
+        ClusterHead head, List<string> machines, Task<string> last, CancellationToken cancellationToken)
     {
         var followed = await last;
         try
@@ -54,6 +55,6 @@ public sealed partial class WatchRounds(
         }
     }
 
-    /// <param name="Connected">How many machines were connected to this replica. A new one is shown without waiting for the interval.</param>
+    /// <param name="Connected">How many machines were connected to this replica. A new one need not wait for the interval.</param>
     private sealed record Round(Task<string> Digest, DateTimeOffset Began, int Connected);
 }

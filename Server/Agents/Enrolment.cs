@@ -56,7 +56,7 @@ public sealed class Enrolment(
         if (token is { Machines: null, UsedAt: not null })
             return $"The enrolment token was used already; each is valid for one node. Create a new one.";
         if (token.UsedFor.Count >= token.Machines)
-            return $"This command has enrolled all the machines that it was made for: {string.Join(", ", token.UsedFor)}. Create a new one.";
+            return $"This command has enrolled all its machines: {string.Join(", ", token.UsedFor)}. Create a new one.";
         if (token.ExpiresAt <= time.GetUtcNow())
             return $"The enrolment token expired at {token.ExpiresAt:u}. Create a new one.";
         if (token.Kind == AgentKinds.Watch && head is { IsWatched: false })

@@ -51,7 +51,11 @@ public sealed class EnrolmentTokens(EnrollmentTokenStore store, LiveClusters liv
         if (terms.Machines is < 1 or > TopologyRules.MaxNodes)
             yield return ValidationProblem.Of("/machines", "out-of-range", $"A command serves 1 to {TopologyRules.MaxNodes} machines.");
         if (terms is { Machines: not null } and ({ Node: not null } or { Kind: AgentKinds.Probe }))
-            yield return ValidationProblem.Of("/machines", "out-of-range", $"A command for one node or a probe takes no number of machines.");
+        {
+            yield return ValidationProblem.Of("/machines", "out-of-range",
+                $"A command for one node or a probe takes no number of machines.");
+        }
+
         if (terms is { Kind: AgentKinds.Agent, Node: { } node } && head!.Topology.Nodes.All(n => n.Name != node))
             yield return ValidationProblem.Of("/node", "unknown-node", Enrolment.NoSuchNode(head.Topology, node));
         if (terms.Kind != AgentKinds.Watch)

@@ -28,8 +28,8 @@ public static class AgentsApi
             .WithDescription("Valid for one node or a number of machines, for 60 minutes by default and a day at most. "
                 + "The secret is shown only once.")
             .WithMetadata(new BodyExample(Examples.EnrollmentToken), new FiltersClusters());
-        agents.MapDelete("/enrollment-tokens/{id:guid}", RevokeToken).WithSummary("Revoke an enrolment token")
-            .WithDescription("The machines that it has enrolled stay enrolled.")
+        agents.MapPost("/enrollment-tokens/{id:guid}/revoke", RevokeToken).WithSummary("Revoke an enrolment token")
+            .WithDescription("It stays in the list, and the machines that it has enrolled stay enrolled.")
             .RequireAuthorization(Roles.Admin).WithMetadata(new FiltersClusters());
         agents.MapDelete("/clusters/{cluster}/agents/{node}", Revoke).WithSummary("Revoke a node's agent").RequireAuthorization(Roles.Admin)
             .WithDescription("Its connection to the portal ends at once, and it must be enrolled again to return. The node keeps the "

@@ -18,7 +18,7 @@ public static class AgentKinds
     /// <summary>Only of tokens: lets a node bring its running cluster to this portal.</summary>
     public const string Adopt = "adopt";
 
-    /// <summary>Only of tokens: lets a machine add itself to a cluster that other software runs, and that the portal only watches.</summary>
+    /// <summary>Only of tokens: lets a machine add itself to a cluster that other software runs, to be watched.</summary>
     public const string Watch = "watch";
 
     /// <summary>Such a token names its cluster, which may not exist yet. An admin of only some clusters cannot create one.</summary>

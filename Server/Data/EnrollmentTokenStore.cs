@@ -75,7 +75,7 @@ public sealed class EnrollmentTokenStore(IDbContextFactory<PortalDb> databases, 
         return true;
     }
 
-    /// <summary>One statement decides the race: only as many transactions succeed as the token has machines, and one for each node.</summary>
+    /// <summary>One statement decides the race: as many transactions succeed as the token has machines, one for each node.</summary>
     internal static async Task<bool> UseAsync(
         PortalDb db, EnrollmentTokenRow token, string node, DateTimeOffset now, CancellationToken cancellationToken) =>
         await db.Database.ExecuteSqlAsync(

@@ -30,7 +30,8 @@ public sealed partial class RevisionStore
 
         row ??= await CreateWatchedAsync(db, name, node, cancellationToken);
         var agent = new AgentRecord(Guid.NewGuid(), row.Id, node, AgentKinds.Agent, publicKey);
-        db.Agents.Add(new() { Id = agent.Id, ClusterId = row.Id, Node = node, Kind = agent.Kind, PublicKey = publicKey, EnrolledAt = now });
+        db.Agents.Add(
+            new() { Id = agent.Id, ClusterId = row.Id, Node = node, Kind = agent.Kind, PublicKey = publicKey, EnrolledAt = now });
         var by = Sentence.Text($"token of {token.CreatedBy}");
         await audit.AppendAsync(db, by, AuditAction.Enroll, name, $"{node}, which only watches", "ok", cancellationToken);
         await db.NotifyAsync(Notifications.Agents, row.Id, cancellationToken);
@@ -84,7 +85,8 @@ public sealed partial class RevisionStore
         row.IsWatched = true;
         db.Clusters.Add(row);
         var topology = WatchedTopology.OfMachines(name, [node]);
-        var commit = new Commit(name, topology, ETag: null, Collector, Sentence.Text($"{node} has added itself"), AuditAction.CreateCluster);
+        var why = Sentence.Text($"{node} has added itself");
+        var commit = new Commit(name, topology, ETag: null, Collector, why, AuditAction.CreateCluster);
         await AppendAsync(db, row, previous: null, commit, CanonicalJson.Write(topology), cancellationToken);
         return row;
     }

@@ -38,7 +38,7 @@ public sealed class InstallCheck(EnrollmentTokenStore tokens, AgentStore agents,
         };
     }
 
-    /// <summary>A node that the portal knows may still need its adoption, for example after the portal was restored from a backup.</summary>
+    /// <summary>A node that the portal knows may still need its adoption, as after the portal was restored from a backup.</summary>
     private static bool HasDoneItsPart(EnrollmentTokenRow token, string node, Applicant machine) => token switch
     {
         { Kind: AgentKinds.Adopt } => token.UsedFor.Contains(node, StringComparer.Ordinal),

@@ -47,7 +47,9 @@ public sealed record CreatedToken(TokenInfo Token, string Secret);
 /// <param name="ExpiresAt">When it stops being valid.</param>
 /// <param name="UsedAt">When it was last used; null: not yet.</param>
 /// <param name="UsedBy">The node that used it last.</param>
-public sealed record EnrollmentTokenInfo(Guid Id, string Cluster, string? Node, string Kind, DateTimeOffset CreatedAt, DateTimeOffset ExpiresAt, DateTimeOffset? UsedAt, string? UsedBy)
+public sealed record EnrollmentTokenInfo(
+    Guid Id, string Cluster, string? Node, string Kind, DateTimeOffset CreatedAt, DateTimeOffset ExpiresAt, DateTimeOffset? UsedAt,
+    string? UsedBy)
 {
     /// <value>How many machines may use it. Absent: one.</value>
     public int? Machines { get; init; }
@@ -63,7 +65,7 @@ public sealed record EnrollmentTokenInfo(Guid Id, string Cluster, string? Node, 
 /// <param name="Secret">What the agent presents to enrol. It is shown only once.</param>
 public sealed record CreatedEnrollmentToken(EnrollmentTokenInfo Token, string Secret)
 {
-    /// <value>The shell command that uses this token; run it on the node as root, or as a user who may use sudo. It contains the secret.</value>
+    /// <value>The shell command that uses this token; run it on the node as root. It contains the secret.</value>
     public string? Command { get; init; }
 
     /// <value><see cref="Command"/> for a file: it passes the file's arguments on, such as --replace.</value>

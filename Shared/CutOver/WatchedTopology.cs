@@ -15,8 +15,8 @@ internal static class WatchedTopology
 
     public static Sentence NotTakenOver => $"This cluster is only watched, and its agents have no heartbeat keys. Take it over first.";
 
-    public static Sentence NameTaken(string cluster) =>
-        $"The cluster \"{cluster}\" exists, and machines cannot add themselves to it. Choose another name, or add the node to its topology.";
+    public static Sentence NameTaken(string cluster) => $"The cluster \"{cluster}\" exists, and machines cannot add themselves to it. "
+        + $"Choose another name, or add the node to its topology.";
 
     public static Sentence HostNameTaken(string host) => $"A machine named \"{host}\" is in this cluster already. Give this one another "
         + $"host name, or revoke the other with \"clusterportal delete agent {host}\".";
@@ -39,7 +39,7 @@ internal static class WatchedTopology
     public static ClusterTopology OfFiles(string cluster, IReadOnlyList<string> machines, IReadOnlyList<ImportFile> files)
     {
         var bare = OfMachines(cluster, machines);
-        // A pair runs that risk today. The take-over's plan and the readiness check name it.
+        // A pair runs that risk under the previous software too, and its topology is invalid without this.
         var request = new ImportRequest { Name = cluster, Files = files, AcceptSplitRisk = true };
         if (files.Count == 0 || ImportLimits.Check(request) is not null)
             return bare;

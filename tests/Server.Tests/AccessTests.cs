@@ -31,7 +31,7 @@ public sealed partial class AccessTests(PortalFixture portal)
     [
         "GET /api/v1/clusters", "GET /api/v1/audit", "GET /api/v1/enrollment-tokens", "POST /api/v1/enrollment-tokens", "GET /api/v1/me",
         "POST /api/v1/sign-out", "GET /api/v1/schema/topology.json", "GET /api/v1/schema/topology-file.json",
-        "DELETE /api/v1/enrollment-tokens/{id:guid}",
+        "POST /api/v1/enrollment-tokens/{id:guid}/revoke",
     ];
 
     [Theory]

@@ -71,8 +71,14 @@ internal static class AccessCommands
             Session.Run(new Command("token", "Revoke an API token.") { token }, session =>
                 DeleteAsync(session, $"tokens/{session.Args.GetValue(token)}", query: "")),
             Session.Run(new Command("enrollment-token", "Revoke an install command. The machines that used it stay.") { enrolment },
-                session => SendDeleteAsync(session, $"enrollment-tokens/{session.Args.GetValue(enrolment)}")),
+                RevokeEnrolmentAsync),
         };
+
+        async Task RevokeEnrolmentAsync(Session session)
+        {
+            await session.Portal.SendAsync(new(HttpMethod.Post, $"enrollment-tokens/{session.Args.GetValue(enrolment)}/revoke"));
+            session.Printer.Print(new JsonObject { ["result"] = "revoked" }, () => ["Revoked."]);
+        }
 
         async Task RevokeAgentAsync(Session session)
         {
@@ -115,7 +121,10 @@ internal static class AccessCommands
         var node = OptionalNode();
         const string Description = "Create the shell command that moves a running cluster to this portal.";
         return Session.Run(new Command("adoption-command", Description) { cluster, node, Machines, SecretFile }, session =>
-            CreateOfKindAsync(session, "adopt", Terms(session, session.Args.GetRequiredValue(cluster), session.Args.GetValue(node), Pair)));
+        {
+            var terms = Terms(session, session.Args.GetRequiredValue(cluster), session.Args.GetValue(node), Pair);
+            return CreateOfKindAsync(session, "adopt", terms);
+        });
     }
 
     private static Command Watching()

@@ -69,6 +69,17 @@ public sealed class RevisionAcceptanceTests : IDisposable
     public void Another_number_than_was_signed_is_refused() =>
         AssertRefused("not signed", _samples.Revision(1) with { Number = 5 }, null);
 
+    [Fact]
+    public void One_for_watching_gives_way_to_the_real_one_and_never_replaces_it()
+    {
+        var real = _samples.Revision(2, "x");
+        var hidden = _samples.Revision(2) with { ForWatching = true };
+
+        Assert.NotNull(RevisionAcceptance.Judge(real, hidden, _samples.Identity()).Topology);
+        Assert.NotNull(RevisionAcceptance.Judge(real, real with { ForWatching = true }, _samples.Identity()).Topology);
+        AssertRefused("only for watching", _samples.Revision(3, real.Hash) with { ForWatching = true }, real);
+    }
+
     private void AssertRefused(string word, Shared.Contracts.RevisionEnvelope offered, Shared.Contracts.RevisionEnvelope? held)
     {
         var judged = RevisionAcceptance.Judge(offered, held, _samples.Identity());

@@ -223,6 +223,22 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
     }
 
+    [Fact]
+    public async Task Without_a_node_one_command_serves_all_until_it_is_revoked()
+    {
+        await portal.CreateAsync(Samples.Topology(_name));
+        var file = _user.PathOf("nodes.sh");
+        var token = await _user.JsonAsync("create", "node-command", "--secret-file", file);
+        Assert.Equal(4, (int)token["machines"]!);
+        Assert.DoesNotContain("--node", await File.ReadAllTextAsync(file), StringComparison.Ordinal);
+        Assert.Contains($"{token["id"]}", await _user.OkAsync("get", "enrollment-tokens"), StringComparison.Ordinal);
+
+        Assert.Equal("Revoked.\n", await _user.OkAsync("delete", "enrollment-token", $"{token["id"]}"));
+
+        var listed = (await _user.JsonAsync("get", "enrollment-tokens")).AsArray().Single(one => $"{one!["id"]}" == $"{token["id"]}");
+        Assert.NotNull(listed!["revokedAt"]);
+    }
+
     private async Task<string> ApplyAsync(string file)
     {
         var result = await _user.JsonAsync("apply", "-f", file);

@@ -47,6 +47,7 @@ public sealed class ContractTests(PortalFixture portal)
 
     private readonly string _cluster = Samples.Name();
     private string _token = "3f2b8c1e-5d0a-4c77-9a51-0c2d7e6f8b90";
+    private string _enrollmentToken = "3f2b8c1e-5d0a-4c77-9a51-0c2d7e6f8b90";
 
     [Fact]
     public async Task Every_operation_wants_credentials_and_every_write_more_than_a_viewers()
@@ -148,13 +149,15 @@ public sealed class ContractTests(PortalFixture portal)
         PingGroups = [new PingGroup { Name = "router", Addresses = ["192.0.2.1"] }],
     };
 
-    /// <summary>A person and a token to read, change and delete.</summary>
+    /// <summary>A person and tokens to read, change and delete.</summary>
     private async Task AddAccessAsync()
     {
         await portal.SaveUserAsync(User, Roles.Viewer, "a long enough password");
         using var admin = portal.Admin();
         using var answer = await admin.PostAsJsonAsync("/api/v1/tokens", new { name = User, role = Roles.Viewer });
         _token = (await answer.Content.ReadFromJsonAsync<CreatedToken>())!.Token.Id.ToString();
+        using var enrolment = await admin.PostAsJsonAsync("/api/v1/enrollment-tokens", new { cluster = _cluster });
+        _enrollmentToken = (await enrolment.Content.ReadFromJsonAsync<CreatedEnrollmentToken>())!.Token.Id.ToString();
     }
 
     private async Task ExpectAsync(ApiOperation operation, HttpClient client, JsonNode? body, HttpStatusCode expected, string? etag = null)
@@ -201,7 +204,7 @@ public sealed class ContractTests(PortalFixture portal)
     private string ValueOf(ApiOperation operation, string parameter) => parameter switch
     {
         "number" => "1",
-        "id" => _token,
+        "id" => operation.Path.Contains("/enrollment-tokens/", StringComparison.Ordinal) ? _enrollmentToken : _token,
         "operation" or "agent" => "3f2b8c1e-5d0a-4c77-9a51-0c2d7e6f8b90",
         "format" => "yaml",
         "service" => "http",

@@ -71,7 +71,7 @@ public sealed class SharedCommandTests(PortalFixture portal) : IDisposable
         Assert.Distinct(enrolled);
         Assert.Equal(enrolled, (await ListedAsync()).UsedFor.Order(StringComparer.Ordinal));
         Assert.Equal(enrolled, (await AuditedAsync(AuditAction.Enroll)).Order(StringComparer.Ordinal));
-        Assert.Contains("has enrolled all the machines", await CheckAsync(line, ("addresses", "192.0.2.22")));
+        Assert.Contains("has enrolled all its machines", await CheckAsync(line, ("addresses", "192.0.2.22")));
         var first = (await answers.First(answer => answer.IsSuccessStatusCode).Content.ReadFromJsonAsync<EnrollResponse>())!;
         Assert.Equal("enrolled", await CheckAsync(line, ("agent", $"{first.AgentId}")));
     }
@@ -83,10 +83,10 @@ public sealed class SharedCommandTests(PortalFixture portal) : IDisposable
         var line = await CreateAsync(machines: 2);
         var id = (await ListedAsync()).Id;
         using var stranger = portal.With((await portal.LimitedTokenAsync(Roles.Admin, "elsewhere")).Secret);
-        Assert.Equal(HttpStatusCode.NotFound, (await stranger.DeleteAsync($"{Tokens}/{id}")).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await stranger.PostAsync($"{Tokens}/{id}/revoke", content: null)).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await TestAgent.EnrolAsync(portal, line, "lb1", _key)).StatusCode);
 
-        Assert.Equal(HttpStatusCode.NoContent, (await _admin.DeleteAsync($"{Tokens}/{id}")).StatusCode);
+        Assert.Equal(HttpStatusCode.NoContent, (await _admin.PostAsync($"{Tokens}/{id}/revoke", content: null)).StatusCode);
 
         Assert.Contains("was revoked", await CheckAsync(line, ("addresses", "192.0.2.12")));
         Assert.Equal(HttpStatusCode.Forbidden, (await TestAgent.EnrolAsync(portal, line, "lb2", _key)).StatusCode);

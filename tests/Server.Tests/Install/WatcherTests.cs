@@ -33,7 +33,8 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
     public async Task InitializeAsync()
     {
         using var admin = portal.Admin();
-        using var answer = await admin.PostAsJsonAsync("/api/v1/enrollment-tokens", new { cluster = _cluster, kind = "watch", machines = 4 });
+        var terms = new { cluster = _cluster, kind = "watch", machines = 4 };
+        using var answer = await admin.PostAsJsonAsync("/api/v1/enrollment-tokens", terms);
         _line = (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<CreatedEnrollmentToken>())!.Secret;
     }
 
@@ -64,7 +65,7 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
     [Theory]
     [InlineData("vrrp_instance B {\n virtual_ipaddress {\n 192.0.2.300/24\n }\n}", "192.0.2.21")]
     [InlineData("", "192.0.2.23")]
-    public async Task Files_that_the_import_refuses_are_shown_and_prevent_the_take_over_until_they_are_corrected(string line, string server)
+    public async Task Files_that_the_import_refuses_are_shown_and_prevent_the_take_over_until_corrected(string line, string server)
     {
         await AddAsync("lb1", Keepalived(110) + Service("192.0.2.21"));
         await AddAsync("lb2", Keepalived(100) + Service(server) + line);
@@ -168,7 +169,8 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
 
         Assert.Equal(keys.Keys, Head.Keys.Keys);
 
-        async Task<string> RefusalAsync(AgentHello hello) => (await Assert.ThrowsAsync<HubException>(() => SayAsync(machine, hello))).Message;
+        async Task<string> RefusalAsync(AgentHello hello) =>
+            (await Assert.ThrowsAsync<HubException>(() => SayAsync(machine, hello))).Message;
     }
 
     private static string Keepalived(int priority) => $$"""
@@ -200,7 +202,8 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
 
     private IEnumerable<RevisionEnvelope> Revisions() => _received.OfType<RevisionEnvelope>();
 
-    private IEnumerable<string> Vips() => Head.Topology.Groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(vip => vip.Address);
+    private IEnumerable<string> Vips() =>
+        Head.Topology.Groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(vip => vip.Address);
 
     private Task UntilAsync(Func<ClusterTopology, bool> isSo) => portal.UntilAsync(_cluster, status => isSo(status.Topology));
 

@@ -56,8 +56,8 @@ internal sealed class CutOverCommands(
     public Task<CommandResult> OnlineAsync(bool force, string by)
     {
         var node = memory.Identity.Node;
-        if (observer is { Observing: true, Bar: { } bar })
-            return Task.FromResult(CommandResult.Refused(bar));
+        if (observer is { Observing: true, ReasonToObserve: { } reason })
+            return Task.FromResult(CommandResult.Refused(reason));
         if (observer.DeclaredStandby)
             return Task.FromResult(CommandResult.Refused($"The topology has {node} on standby. Remove that to end observing."));
         if (others.SetStandby(standby: false, by) is { Ok: false } refusal)
@@ -132,8 +132,9 @@ internal sealed class CutOverCommands(
                 observer.AskKeepalived();
                 observer.Look();
                 break;
-            case CutOverStep.Prepare or CutOverStep.Retire or CutOverStep.Adopt when observer is { Observing: true, Bar: { } bar }:
-                throw new CutOverException(bar);
+            case CutOverStep.Prepare or CutOverStep.Retire or CutOverStep.Adopt
+                when observer is { Observing: true, ReasonToObserve: { } reason }:
+                throw new CutOverException(reason);
             case CutOverStep.Prepare when observer.Observing:
                 _retirement.Prepare();
                 observer.AskKeepalived();

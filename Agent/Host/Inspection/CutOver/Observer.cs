@@ -66,9 +66,12 @@ internal sealed class Observer(
     public bool DeclaredStandby => memory.Topology?.Nodes.Any(n => n.Name == parts.Identity.Node && n.Standby) == true;
 
     /// <value>Why nothing may end the observing, not even by force; null: something may.</value>
-    public Sentence? Bar => memory.Topology?.Incomplete == true ? WatchedTopology.NotComplete
-        : IsWatcher ? WatchedTopology.NotTakenOver
-        : null;
+    public Sentence? ReasonToObserve => memory switch
+    {
+        { Topology.Incomplete: true } => WatchedTopology.NotComplete,
+        { Revision.ForWatching: true } => WatchedTopology.NotTakenOver,
+        _ => null,
+    };
 
     private bool IsWatcher => memory.Revision is { ForWatching: true };
 
@@ -211,7 +214,7 @@ internal sealed class Observer(
             var seen = Look();
             if (!ReferenceEquals(seen.Host.Topology, memory.Topology))
                 return; // the newer revision has queued a look of its own
-            if (Bar is null && seen.EndsObserving(File.Record!, Standby) && !_end.IsCancellationRequested)
+            if (ReasonToObserve is null && seen.EndsObserving(File.Record!, Standby) && !_end.IsCancellationRequested)
             {
                 Join([], fresh: false);
                 return;
