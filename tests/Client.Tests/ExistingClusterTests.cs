@@ -1,5 +1,6 @@
 using Bunit;
 using ClusterPortal.Client.Pages;
+using ClusterPortal.Client.Tests.Fakes;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 

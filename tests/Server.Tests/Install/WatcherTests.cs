@@ -205,7 +205,7 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
     private IEnumerable<string> Vips() =>
         Head.Topology.Groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(vip => vip.Address);
 
-    private Task UntilAsync(Func<ClusterTopology, bool> isSo) => portal.UntilAsync(_cluster, status => isSo(status.Topology));
+    private async Task UntilAsync(Func<ClusterTopology, bool> isSo) => await portal.UntilAsync(_cluster, status => isSo(status.Topology));
 
     private Task<ClusterOperation> TakeOverAsync() => portal.ActAsync(_cluster, OperationKind.TakeOver, new { });
 
