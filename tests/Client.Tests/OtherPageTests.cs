@@ -167,7 +167,10 @@ public sealed class OtherPageTests : Circuit
     public void An_admin_of_some_clusters_enrols_nodes_but_manages_no_access()
     {
         Portal.User = new PortalUser("li", Roles.Admin) { Clusters = ["web-pair"] };
-        Assert.Equal("primary", Assert.Single(Render<Access>().FindAll("button")).ClassName);
+        var buttons = Render<Access>().FindAll("button");
+        Assert.Equal(["Create a command", "Revoke the command"], buttons.Select(button => button.TextContent));
+        buttons[1].Click();
+        Assert.Equal([$"revoke enrolment {Guid.Empty}"], Portal.Calls);
     }
 
     [Fact]
