@@ -167,7 +167,10 @@ public sealed class OtherPageTests : Circuit
     public void An_admin_of_some_clusters_enrols_nodes_but_manages_no_access()
     {
         Portal.User = new PortalUser("li", Roles.Admin) { Clusters = ["web-pair"] };
-        Assert.Equal("primary", Assert.Single(Render<Access>().FindAll("button")).ClassName);
+        var buttons = Render<Access>().FindAll("button");
+        Assert.Equal(["Create a command", "Revoke the command"], buttons.Select(button => button.TextContent));
+        buttons[1].Click();
+        Assert.Equal([$"revoke enrolment {Guid.Empty}"], Portal.Calls);
     }
 
     [Fact]
@@ -184,8 +187,8 @@ public sealed class OtherPageTests : Circuit
     {
         Portal.Status = Samples.Healthy() with { Nodes = [.. Samples.Healthy().Nodes.Select(n => n with { Enrolled = n.Name != "web1" })] };
         var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
-        page.FindAll("button").Single(b => b.TextContent == "Create the command for web1").Click();
-        Assert.Equal(["enrol web-pair web1 60"], Portal.Calls);
+        page.FindAll("button").Single(b => b.TextContent.Trim() == "Create the command").Click();
+        Assert.Equal(["agent web-pair on 1 machines 60"], Portal.Calls);
         Assert.Contains("echo enrol_secret_once", page.Find("pre").TextContent);
     }
 
