@@ -4,6 +4,7 @@
 photographer=$root/tests/EndToEnd.Tests/bin/Release/net10.0/ClusterPortal.EndToEnd.Tests.dll
 
 look() { # [FOLDER [PAGE...]], or --pictures
+  [ "${1:-}" != --help ] || { usage; return; }
   check_sdk
   enter_peer_layer
   install_packages "chromium-headless-shell|shows the pages|have chromium-headless-shell" \

@@ -17,6 +17,18 @@ public sealed class CutOverPanelTests : Circuit
         Assert.Equal("Take over…", page.Find("header.top button.primary").TextContent);
     }
 
+    [Theory]
+    [InlineData("map")]
+    [InlineData("nodes")]
+    [InlineData("nodes/lb1")]
+    [InlineData("services")]
+    public void A_watched_cluster_offers_no_action_that_its_agents_would_not_carry_out(string section)
+    {
+        Portal.Status = SamplesShapes.Watched() with { Cluster = Samples.Healthy().Cluster };
+        var commands = Visit(section).FindAll("button[title^=clusterportal]").Select(button => button.GetAttribute("title"));
+        Assert.All(commands, command => Assert.DoesNotMatch("standby|out-of-service|maintenance|drain|restart|run-check", command));
+    }
+
     [Fact]
     public void Observing_nodes_show_their_findings_and_offer_the_import_and_the_take_over()
     {

@@ -45,7 +45,14 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             + $"Before a reboot, use out-of-service.";
     }
 
-    public Answer<ActionPlan> Plan() => request.Kind switch
+    public Answer<ActionPlan> Plan()
+    {
+        var answer = PlanOfKind();
+        var hasNoEffect = _view.IsObserved && ObservedActions.ClearsMachine(request.Kind);
+        return hasNoEffect && answer.Value is { } plan ? Answers.Ok(ObservedActions.WithWarning(plan)) : answer;
+    }
+
+    private Answer<ActionPlan> PlanOfKind() => request.Kind switch
     {
         OperationKind.OutOfService or OperationKind.InService when NamedMachine.Plan(request, _view, Reserves) is { } answer => answer,
         OperationKind.OutOfService => ForNode(node => new OutOfServicePlanner(_view, node, Reserves, Leaving).Plan()),

@@ -9,6 +9,12 @@ namespace ClusterPortal.Client.Model.Actions;
 /// <summary>The actions that make sense for a node or a group in its present state.</summary>
 internal static class Offers
 {
+    /// <summary>Agents that observe carry none of these out. The actions that undo one of them remain.</summary>
+    public static bool HasEffect(ClusterView view, string kind) => !view.IsObserved
+        || kind is not (OperationKind.Standby or OperationKind.OutOfService or OperationKind.Maintenance or OperationKind.Drain
+            or OperationKind.Restart or OperationKind.RunCheck or OperationKind.SelfTest or OperationKind.Fence
+            or OperationKind.ConfirmFenced);
+
     public static IEnumerable<OperationRequest> ForNode(ClusterStatus status, NodeStatus node, DateTimeOffset now)
     {
         var declared = status.Topology.Nodes.FirstOrDefault(n => n.Name == node.Name);
@@ -54,7 +60,7 @@ internal static class Offers
             yield return new(OperationKind.Release, Group: name);
         if (row.Failures > 0 || row.State == GroupState.Blocked)
             yield return new(OperationKind.Cleanup, Group: name);
-        if (row.Nodes.Count > 0 && !view.IsObserved)
+        if (row.Nodes.Count > 0)
             yield return new(OperationKind.Restart, Group: name);
     }
 

@@ -1,7 +1,9 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
@@ -105,6 +107,22 @@ public sealed class WatchedClusterTests
         Assert.Equal(Readiness(Calm.WithoutWatch()), Readiness(Calm));
 
         static string Readiness(ClusterStatus status) => JsonSerializer.Serialize(ReadinessCheck.Of(status, Pair).Risks);
+    }
+
+    [Theory]
+    [InlineData(OperationKind.Standby)]
+    [InlineData(OperationKind.OutOfService)]
+    [InlineData(OperationKind.Drain)]
+    public void An_action_that_would_clear_a_machine_says_that_it_has_no_effect(string kind)
+    {
+        var request = kind == OperationKind.Drain
+            ? new OperationRequest(kind, Service: Http.Name, RealServer: IpvsCompiler.ServerName(Http, Http.RealServers[0]))
+            : new OperationRequest(kind, Node: "lb1");
+        var status = Calm.WithoutWatch();
+        var plan = new ActionPlanner(request, status).Plan().Value!;
+        var lastStep = plan.Afterwards(status, false) ?? plan;
+        Assert.StartsWith("The agents only observe", $"{plan.Note}", StringComparison.Ordinal);
+        Assert.StartsWith("The agents only observe", $"{lastStep.Shortfall(status)}", StringComparison.Ordinal);
     }
 
     [Fact]
