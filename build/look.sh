@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# "look": pictures of every page of the dashboard over invented clusters, and the manual's pictures of the demo.
+# "look": pictures of every page of the dashboard over invented clusters, and the manual's pictures of real clusters.
 
 photographer=$root/tests/EndToEnd.Tests/bin/Release/net10.0/ClusterPortal.EndToEnd.Tests.dll
 
@@ -24,6 +24,9 @@ take_pictures() {
   mkdir -p "$taken"
   step "Taking pictures of the demo (three minutes)"
   dotnet "$photographer" pictures "$taken"
+  step "Taking a picture of a watched keepalived pair"
+  "$root/portal" test WatchGuideTests
+  cp "$root/TestResults/screenshots/journey-web-split.png" "$taken/watch.png"
   rm -f "$root"/docs/images/*.png
   cp "$taken"/*.png "$root/docs/images"
   say "wrote docs/images"

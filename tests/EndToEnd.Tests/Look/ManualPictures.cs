@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace ClusterPortal.EndToEnd.Tests.Look;
 
-/// <summary>Takes every picture of docs/images from a running demo. PictureTests reads the names from this file.</summary>
+/// <summary>Takes the pictures of docs/images that show the demo. PictureTests reads the names from this file.</summary>
 internal sealed class ManualPictures(BrowserSession session, string folder)
 {
     private const string Cluster = "/clusters/lvs-dr-pair/";

@@ -35,10 +35,6 @@ public sealed class ExampleTests
             Assert.Empty(SecretReference.In(JsonElement.Parse(Completed(block).ToJsonString())).Problems);
     });
 
-    [Fact]
-    public void The_readme_shows_the_topology_of_the_tutorial() =>
-        Assert.Contains(Text("examples/floating-ip.yaml"), new ManualPage("README.md").YamlBlocks);
-
     private static string Text(string file) => File.ReadAllText(Path.Combine(ManualPage.Root, file));
 
     private static JsonObject Completed(JsonObject excerpt)

@@ -9,8 +9,14 @@ public sealed class PictureTests
         Assert.Equal(Stored, Names(ManualPage.All.SelectMany(page => page.Links).Select(link => link.File).Where(IsPicture)));
 
     [Fact]
-    public void One_command_makes_every_picture() =>
-        Assert.Equal(Stored, Names(new ManualPage("tests/EndToEnd.Tests/Look/ManualPictures.cs").Text.Split('"').Where(IsPicture)));
+    public void One_command_makes_every_picture()
+    {
+        var ofDemo = QuotedIn("tests/EndToEnd.Tests/Look/ManualPictures.cs");
+        var copied = QuotedIn("build/look.sh").Where(path => path.StartsWith("$taken/", StringComparison.Ordinal));
+        Assert.Equal(Stored, Names(ofDemo.Concat(copied)));
+    }
+
+    private static IEnumerable<string> QuotedIn(string file) => new ManualPage(file).Text.Split('"').Where(IsPicture);
 
     private static bool IsPicture(string name) => name.EndsWith(".png", StringComparison.Ordinal);
 
