@@ -13,7 +13,7 @@ namespace ClusterPortal.Agent.Core.Execution;
 /// <param name="onLoop">Runs something on the loop's thread later.</param>
 /// <param name="lost">A VIP of a running group is gone and cannot be restored.</param>
 internal sealed class AddressRunner(
-    VipFilterControl vipFilter, IAddressKeeper keeper, Action<Action> onLoop, Action<GroupRun, Resource, Sentence> lost)
+    VipFilterControl vipFilter, IAddressKeeper keeper, Action<Action> onLoop, Action<GroupRun, Resource, GroupFailure> lost)
 {
     private readonly Steps _starts = new();
     private readonly Steps _stops = new();
@@ -161,7 +161,8 @@ internal sealed class AddressRunner(
     }
 
     private AddressService Service(GroupRun run, IpResource resource) =>
-        new(run.Addresses[resource], resource.ArpBurst, error => onLoop(() => lost(run, resource, error)));
+        new(run.Addresses[resource], resource.ArpBurst, (error, missedAt) =>
+            onLoop(() => lost(run, resource, new GroupFailure(run.Group, resource.Name, error) { WellAt = missedAt })));
 
     /// <summary>Steps of one kind that wait while a batch of them is under way.</summary>
     private sealed class Steps

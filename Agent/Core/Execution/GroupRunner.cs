@@ -421,9 +421,6 @@ public sealed partial class GroupRunner(
             ports.Running(new Group { Name = run.Group, Resources = [.. run.Resources.Take(run.Started)] });
     }
 
-    private void Failed(GroupRun run, Resource resource, Sentence error) =>
-        Failed(run, resource, new GroupFailure(run.Group, resource.Name, error));
-
     private void Failed(GroupRun run, Resource resource, GroupFailure failure)
     {
         if (run.Addresses.TryGetValue(resource, out var address))

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
@@ -41,5 +42,7 @@ public interface IAddressKeeper
 
 /// <summary>A VIP whose filter is open.</summary>
 /// <param name="Burst">How many announcements follow each other closely at the start of a series.</param>
-/// <param name="Lost">Called on the keeper's thread, with the kernel's refusal, when the address is gone and cannot be restored.</param>
-public sealed record AddressService(InterfaceAddress Address, int Burst, Action<Sentence> Lost);
+/// <param name="Lost">
+/// Called on the keeper's thread when the address is gone and cannot be restored: with the kernel's refusal, and when it was first missed.
+/// </param>
+public sealed record AddressService(InterfaceAddress Address, int Burst, Action<Sentence, Instant> Lost);

@@ -46,7 +46,7 @@ public sealed record GroupFailure(string Group, string Resource, Sentence Error)
     /// <value>A VIP has lost its carrier. The other nodes may be out of reach too, and may soon take it over.</value>
     public bool LacksCarrier { get; init; }
 
-    /// <value>When its last good status call began; null if no monitor has found the failure. It only dates the downtime.</value>
+    /// <value>When its last good status call began, or a VIP was first missed; null if not known. It only dates the downtime.</value>
     internal Instant? WellAt { get; init; }
 }
 

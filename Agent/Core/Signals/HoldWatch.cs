@@ -93,8 +93,10 @@ internal sealed class HoldWatch(SignalLog log, GroupRunner runner, PlannedStops 
     private static Instant WellAt(GroupFailure failure, Resource resource, Instant now)
     {
         var interval = TimeSpan.FromMilliseconds(resource.MonitorIntervalMs);
+        if (resource is IpResource)
+            return (failure.WellAt ?? now) - KernelDelay;
         if (failure.WellAt is not { } wellAt)
-            return now - (resource is IpResource ? KernelDelay : interval);
+            return now - interval;
         return resource is PrimaryResource or OcfResource { Promotable: true } ? wellAt - interval : wellAt;
     }
 

@@ -13,6 +13,9 @@ internal sealed class WatchedGroup(SignalLog log, string name)
     /// <summary>A monitor reports a failure only once. If the cluster leaves the group alone, only its tests can tell more.</summary>
     private static readonly TimeSpan LongestReaction = TimeSpan.FromSeconds(5);
 
+    /// <summary>A new process takes an inherited resource for well until its monitor begins, which happens within this time.</summary>
+    private static readonly TimeSpan MonitorsBegin = TimeSpan.FromSeconds(1);
+
     private readonly SignalKey _holds = new(Signal.Holds, log.Node, Subjects.Group(name));
     private readonly SignalKey _works = new(Signal.Works, log.Node, Subjects.Group(name), Resources);
 
@@ -41,7 +44,7 @@ internal sealed class WatchedGroup(SignalLog log, string name)
     {
         if (_certain?.Value != SignalValue.Good)
             return;
-        var mayBeOlderThanAgent = _isInherited && wellAt - _servesSince < LongestReaction;
+        var mayBeOlderThanAgent = _isInherited && wellAt - _servesSince < MonitorsBegin;
         log.Note(_works, value, mayBeOlderThanAgent ? null : Instant.Max(wellAt, _servesSince), now, detail);
         _mayHeal = mayHeal;
         _failedUntil = now;

@@ -182,7 +182,8 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         _worker.Post(() => Find(addresses).ForEach(address => address.AnnounceAt = Instant.Never));
 
     /// <summary>Fails the VIP's group, if the VIP is served. From any thread.</summary>
-    internal void GiveUp(InterfaceAddress address, Sentence reason) => _held.GetValueOrDefault(address)?.Service?.Lost(reason);
+    internal void GiveUp(InterfaceAddress address, Sentence reason) =>
+        _held.GetValueOrDefault(address)?.Service?.Lost(reason, LeaseClock.Now);
 
     public void Dispose()
     {

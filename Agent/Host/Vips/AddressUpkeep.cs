@@ -90,8 +90,8 @@ internal sealed partial class AddressUpkeep(
             }
             else if (LeaseClock.Now - address.MissingSince!.Value >= LongestMissing)
             {
+                address.Service?.Lost(refusal.Said, address.MissingSince.Value);
                 address.MissingSince = LeaseClock.Now;
-                address.Service?.Lost(refusal.Said);
             }
         }
 

@@ -75,7 +75,7 @@ public sealed class AddressServiceTests : IDisposable
     public void A_VIP_that_is_left_alone_is_announced_periodically()
     {
         _kernel.Addresses.Set(First, TimeSpan.FromMinutes(1));
-        _keeper.Adopt([new AddressService(First, Burst: 5, _ => { })]);
+        _keeper.Adopt([new AddressService(First, Burst: 5, (_, _) => { })]);
         Wait.Until(() => _kernel.Announcements.Count > 0, () => "it is never announced");
         Assert.Equal(0, Events(EventKind.ArpSent, First));
     }

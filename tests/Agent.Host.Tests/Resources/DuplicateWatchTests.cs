@@ -34,7 +34,8 @@ public sealed class DuplicateWatchTests : IDisposable
         kernel.Neighbours = (_, address) =>
             questions.AddOrUpdate(address, 1, (_, n) => n + 1) == 1 || address.Equals(Doubled) ? [new PhysicalAddress([2, 0, 0, 0, 0, 7])] : [];
         InterfaceAddress[] addresses = [new("eth0", HandedOver, 32), new("eth0", Doubled, 32)];
-        keeper.Add(addresses, _ => keeper.Serve([.. addresses.Select(a => new AddressService(a, Burst: 1, e => Assert.Fail($"{e}")))]));
+        keeper.Add(addresses, _ =>
+            keeper.Serve([.. addresses.Select(a => new AddressService(a, Burst: 1, (error, _) => Assert.Fail($"{error}")))]));
         Wait.Until(() => addresses.All(keeper.Serves), () => "the addresses are not set");
 
         using var watch = new DuplicateWatch(kernel, keeper, lease, events, NullLogger<DuplicateWatch>.Instance);

@@ -157,7 +157,7 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
         if (Now < End && _machine.Link != LinkState.Missing)
             missing.ForEach(served => Write(served.Key));
         else if (Now < End && Now - since >= LongestMissing)
-            missing.ForEach(served => served.Value.Lost(Sentence.Verbatim("no such device")));
+            missing.ForEach(served => served.Value.Lost(Sentence.Verbatim("no such device"), since));
         _cluster.Scheduler.After(InspectionInterval, () => process.Guarded(() => Inspect(since)));
     }
 

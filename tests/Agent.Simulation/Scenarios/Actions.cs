@@ -98,9 +98,9 @@ internal static class Actions
         known.Add("the conditions of {group} add {number} on {nodes...}", (s, a) =>
             Condition(s, a[0], a[2], new(EligibilityState.Eligible, Words.Number(a[1]))));
         known.Add("{resource} fails on {node}", (s, a) =>
-            s.Tell(a[1], new GroupFailure(GroupOf(s, a[0]), a[0], Sentence.Verbatim("it died"))));
+            s.Fail(a[1], new GroupFailure(GroupOf(s, a[0]), a[0], Sentence.Verbatim("it died"))));
         known.Add("the server of {resource} does not answer {node}", (s, a) =>
-            s.Tell(a[1],
+            s.Fail(a[1],
                 new GroupFailure(GroupOf(s, a[0]), a[0], Sentence.Verbatim("its server does not answer")) { NeedsAnotherNode = true }));
         known.Add("{resource} fails where it runs", (s, a) => s.FailWhereItRuns(GroupOf(s, a[0]), a[0]));
         known.Add("{resource} cannot start on {node}", (s, a) => s.Cluster.Troubles.FailStart(a[1], a[0], fails: true));

@@ -99,6 +99,9 @@ internal sealed partial class Stage
 
     public void Tell(string machine, NodeInput input) => AgentOn(machine)?.Enqueue(input);
 
+    /// <summary>The resource fails at this moment, and its monitor says so, as a real one names its last good call.</summary>
+    public void Fail(string machine, GroupFailure failure) => Tell(machine, failure with { WellAt = Cluster[machine].Now });
+
     /// <summary>As the portal does with what concerns the whole cluster.</summary>
     public void TellCoordinator(NodeInput input)
     {
@@ -119,7 +122,7 @@ internal sealed partial class Stage
         foreach (var machine in Cluster.Machines)
         {
             if (machine.Agent is { } agent && agent.StateOf(group) == GroupState.Started)
-                agent.Enqueue(new GroupFailure(group, resource, Sentence.Verbatim("it died")));
+                Fail(machine.Name, new GroupFailure(group, resource, Sentence.Verbatim("it died")));
         }
     }
 
