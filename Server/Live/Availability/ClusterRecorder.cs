@@ -9,6 +9,7 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
     private ExpectedService _expected = new();
     private StatusFacts _status = new();
     private ReportedFacts _reported = new();
+    private WatchedTableFacts _tables = new();
     private DateTimeOffset? _lookedAt;
 
     /// <summary>Call it once a second, and store the facts before the next call.</summary>
@@ -21,7 +22,8 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
         _lookedAt = now;
         var counted = _expected.In(view, starts, now);
         _watched.Look(counted, reportedAt, now);
-        return [.. _reported.Look(view, history.Record, now), .. _status.Look(view, counted, history.Record, now)];
+        var record = history.Record;
+        return [.. _reported.Look(view, record, now), .. _tables.Look(view, record, now), .. _status.Look(view, counted, record, now)];
     }
 
     /// <summary>This portal stops watching, so what it has seen says nothing about the time until its next look.</summary>
@@ -34,5 +36,6 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
         _expected = new();
         _status = new();
         _reported = new();
+        _tables = new();
     }
 }

@@ -8,7 +8,7 @@ namespace ClusterPortal.Server.Live.Availability;
 /// <summary>Joins gaps into incidents: first those of each group or service, then the incidents that several of them share.</summary>
 internal static class Incidents
 {
-    private static readonly TimeSpan Neighbouring = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Neighbouring = TimeSpan.FromSeconds(30);
 
     /// <summary>A move that keeps clients waiting for longer has not gone as planned.</summary>
     private static readonly TimeSpan LongestPlanned = TimeSpan.FromMinutes(1);

@@ -19,6 +19,8 @@ internal static class OutageCauses
     {
         var shown = outage.Facts.Select(PortalFact.CauseOf).LastOrDefault(cause => cause is not null);
         var fault = outage.Facts.FirstOrDefault(fact => fact.Key.Signal == Signal.Works && fact.Said(FactEvent.Detail) is not null);
+        if (move is null && IsPartOfWatchedMove(outage))
+            return OfHolders(outage, group);
         if (move is null)
             return shown ?? OfFault(fault) ?? OfProbe(outage, history) ?? OfHolders(outage, group);
         if (move.Pause is { } pause)
@@ -36,6 +38,16 @@ internal static class OutageCauses
             ? (Sentence)$"Group {story.Group} started again on {story.To}."
             : $"Group {story.Group} moved from {story.From} to {story.To}.";
         return new(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
+    }
+
+    /// <summary>heartbeat and Pacemaker stop ldirectord before they remove the VIP. That empty table is no fault of its own.</summary>
+    private static bool IsPartOfWatchedMove(RecordedOutage outage)
+    {
+        if (outage.Facts.FirstOrDefault(fact => WatchedTableFacts.Tells(fact.Key)) is not { Value: SignalValue.Bad } emptied)
+            return false;
+        var departure = outage.Facts.FirstOrDefault(fact => fact is { Key.Signal: Signal.Holds, Value: SignalValue.Bad });
+        var hasLeftSoon = departure?.Key.Node == emptied.Key.Node && departure.Source?.At - outage.From < Incidents.Neighbouring;
+        return hasLeftSoon && outage.Facts.Any(fact => fact.IsArrival && fact.Key.Node != emptied.Key.Node);
     }
 
     /// <summary>Watched software moves a group without any event of ours.</summary>

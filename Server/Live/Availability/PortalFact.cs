@@ -13,6 +13,9 @@ internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue
     /// <value>Null unless the status shows an outage.</value>
     public OutageCause? Cause { get; init; }
 
+    /// <value>The words for a fault that the status may not show.</value>
+    public string? Detail { get; init; }
+
     /// <summary>Null unless the fact is an outage in the status.</summary>
     public static OutageCause? CauseOf(Fact fact) => fact.Said(Code) is { } code && fact.Said(FactEvent.Detail) is { } message
         ? new(code, message) { MoveCause = fact.Said(MoveCause) }
@@ -23,6 +26,8 @@ internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue
         var reading = clock.At(now);
         var fact = new Fact(Key, Former, Value, From is { } from ? At(from) : null, At(To));
         var data = FactEvent.Particulars([fact], reading).ToDictionary(StringComparer.Ordinal);
+        if (Detail is not null)
+            data[FactEvent.Detail] = Detail;
         if (Cause is not null)
         {
             data[Code] = Cause.Code;

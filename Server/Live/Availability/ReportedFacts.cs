@@ -11,13 +11,13 @@ namespace ClusterPortal.Server.Live.Availability;
 /// </summary>
 internal sealed class ReportedFacts
 {
+    /// <summary>An observer finds a change at its next look.</summary>
+    public static readonly TimeSpan ObserversStaleness = TimeSpan.FromSeconds(1.5);
+
     private static readonly Version FirstWithFacts = new(0, 7);
 
     /// <summary>An agent reports a change within this time.</summary>
     private static readonly TimeSpan Staleness = TimeSpan.FromMilliseconds(400);
-
-    /// <summary>An observer finds a change at its next look.</summary>
-    private static readonly TimeSpan ObserversStaleness = TimeSpan.FromSeconds(1.5);
 
     /// <summary>An agent's own fact follows its report within this time.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -87,7 +87,7 @@ internal sealed class ReportedFacts
 
     private static IEnumerable<Difference> StaleFaults(ClusterView view, OutageRecord record, DateTimeOffset now) =>
         from signal in record.Present
-        where signal is { Key.Signal: Signal.Works, Value: not SignalValue.Good }
+        where signal is { Key.Signal: Signal.Works, Value: not SignalValue.Good } && !WatchedTableFacts.Tells(signal.Key)
         let subject = Subjects.Parse(signal.Key.Subject)
         from outcome in view.Clients
         where outcome.Subject == subject && outcome.State != ServedState.NotServed && view.OwnerOf(outcome.Seen.Group) == signal.Key.Node
