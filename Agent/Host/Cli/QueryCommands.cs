@@ -54,8 +54,12 @@ internal static class QueryCommands
         printer.Print(topology, () => YamlText.Lines(topology));
     }
 
-    private static void PrintFailovers(ParseResult args, Printer printer) =>
-        FailoverHistory.Read(args.GetRequiredValue(ChangeSession.StateFolder), Status(args)).Print(printer);
+    private static void PrintFailovers(ParseResult args, Printer printer)
+    {
+        var status = Status(args);
+        FailoverHistory.Read(args.GetRequiredValue(ChangeSession.StateFolder), status).Print(printer);
+        FailoverView.NoteIfWatched(status);
+    }
 
     private static void PrintReadiness(ParseResult args, Printer printer)
     {
