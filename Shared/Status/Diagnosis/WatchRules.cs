@@ -19,7 +19,7 @@ internal static class WatchRules
         .. view.Groups.Where(group => group.IsWanted && !Watching.IsChanging(view, group.Name)).SelectMany(group => Vips(view, group)),
         .. Services(view),
         .. SilentNodes(view),
-        .. view.Reports.SelectMany(Faults),
+        .. view.Reports.Where(report => !IsOnlyVoter(view, report.Node)).SelectMany(Faults),
         .. UnequalSettings(view).Take(MostSettings),
         .. WarningRules.Of(view).Select(warning => warning with { Severity = Info }),
     ];
@@ -103,6 +103,10 @@ internal static class WatchRules
         {
             Since = node.ReportedAt,
         };
+
+    /// <summary>After a hand-back, a witness observes too. It has no previous software, and nothing to take over.</summary>
+    private static bool IsOnlyVoter(ClusterView view, string node) =>
+        view.Groups.Count > 0 && !view.Groups.Any(group => ClusterJudge.MayRun(view.Status.Topology, group.Declared, node));
 
     private static IEnumerable<Finding> Faults(NodeReport report)
     {
