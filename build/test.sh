@@ -297,7 +297,7 @@ prepare_guests() {
   install_for_repository
   install_packages "dnf|reads the signed repository|have dnf"
   if selection_mentions 'class Arm64Tests'; then (package --arch arm64 agent); fi
-  if selection_mentions 'class (Package|Repository|Playbook|Arm64|StandaloneRole)Tests'; then
+  if selection_mentions 'class (Package|Repository|Playbook|Arm64|StandaloneRole|Watch)Tests'; then
     (package --arch x64)
     build_programs
   else

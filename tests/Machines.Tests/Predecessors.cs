@@ -1,7 +1,8 @@
 namespace ClusterPortal.Machines.Tests;
 
 /// <summary>Shell lines that run Debian's keepalived, heartbeat and Pacemaker on two guests, each preferring the first.</summary>
-internal sealed class Predecessors(string lab)
+/// <param name="deadSeconds">How long heartbeat and corosync wait for a silent node.</param>
+internal sealed class Predecessors(string lab, int deadSeconds = 60)
 {
     public const string Packages = "keepalived heartbeat ldirectord pacemaker pacemaker-cli-utils corosync resource-agents "
         + "psmisc apache2 nfs-common nfs-kernel-server fence-agents e2fsprogs drbd-utils";
@@ -51,7 +52,8 @@ internal sealed class Predecessors(string lab)
 
     public string Heartbeat => $"""
         cd /etc/ha.d
-        printf 'keepalive 2\ndeadtime 60\ninitdead 120\nbcast eth1\nauto_failback on\nlogfacility daemon\nnode {lab}1 {lab}2\n' >ha.cf
+        printf 'keepalive 2\ndeadtime {deadSeconds}\ninitdead 120\nbcast eth1\n' >ha.cf
+        printf 'auto_failback on\nlogfacility daemon\nnode {lab}1 {lab}2\n' >>ha.cf
         printf 'auth 1\n1 sha1 lab\n' >authkeys
         chmod 600 authkeys
         echo '{lab}1 IPaddr2::{Vip}/24/eth0 web ldirectord::lab.cf' >haresources
@@ -62,15 +64,15 @@ internal sealed class Predecessors(string lab)
         {Enable("heartbeat")}
         """;
 
-    public string Pacemaker => PacemakerOn(lab, "10.77.1.");
+    public string Pacemaker => PacemakerOn(lab, "10.77.1.", deadSeconds);
 
     /// <summary>The guest's number completes the name and the address.</summary>
-    public static string PacemakerOn(string name, string address) => $$"""
+    public static string PacemakerOn(string name, string address, int deadSeconds = 60) => $$"""
         cat >/etc/corosync/corosync.conf <<'END'
         totem {
           version: 2
           cluster_name: lab
-          token: 60000
+          token: {{deadSeconds * 1_000}}
           crypto_cipher: none
           crypto_hash: none
         }
