@@ -32,7 +32,7 @@ public sealed class CollectService(
             Name = head.Name,
             Files = files.Value!,
             Timing = request.Timing,
-            AcceptSplitRisk = request.AcceptSplitRisk,
+            AcceptSplitRisk = request.AcceptSplitRisk || head.IsWatched, // as in the portal's own import
             Voters = request.Voters ?? [],
             Answers = request.Answers ?? new Dictionary<string, string>(StringComparer.Ordinal),
         });

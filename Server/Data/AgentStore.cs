@@ -43,8 +43,9 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
             .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, time.GetUtcNow()), cancellationToken);
         if (revoked == 0)
             return false;
-        await audit.AppendAsync(db, by, AuditAction.RevokeAgent, cluster,
-            $"{node}, which keeps the heartbeat keys until they are rotated", "ok", cancellationToken);
+        var hadNoKeys = await db.Clusters.AnyAsync(c => c.Id == clusterId && c.IsWatched, cancellationToken);
+        var detail = hadNoKeys ? (Sentence)$"{node}" : $"{node}, which keeps the heartbeat keys until they are rotated";
+        await audit.AppendAsync(db, by, AuditAction.RevokeAgent, cluster, detail, "ok", cancellationToken);
         await db.SaveChangesAsync(cancellationToken);
         await db.NotifyAsync(Notifications.Agents, clusterId, cancellationToken);
         await transaction.CommitAsync(cancellationToken);

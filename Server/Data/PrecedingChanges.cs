@@ -11,7 +11,8 @@ public sealed class PrecedingChanges(NpgsqlDataSource source)
         """
         SELECT s.n, c.* FROM unnest($2::timestamptz[], $3::bigint[]) WITH ORDINALITY AS s(at, hlc, n), LATERAL (
           SELECT r.at, r."by", r.number, NULL AS verb, NULL AS target FROM revisions r
-          WHERE r.cluster_id = $1 AND r.number > 1 AND r.at BETWEEN s.at - interval '2 minutes' AND s.at + interval '1 second'
+          WHERE r.cluster_id = $1 AND r.number > 1 AND r."by" <> $6
+            AND r.at BETWEEN s.at - interval '2 minutes' AND s.at + interval '1 second'
           UNION ALL
           SELECT e.at, e.data->>'by', NULL, e.data->>'verb', e.data->>'target' FROM events e
           WHERE e.cluster_id = $1 AND e."order" BETWEEN s.hlc - 120000000 AND s.hlc + 1000000
@@ -27,8 +28,8 @@ public sealed class PrecedingChanges(NpgsqlDataSource source)
         var (times, found) = (starts.Distinct().ToArray(), new Dictionary<DateTimeOffset, PrecedingChange>());
         if (times.Length == 0)
             return found;
-        await using var command = source.Command(
-            Query, cluster, times, Array.ConvertAll(times, Microseconds.Since1970), EventKind.OperatorAction, ChangeNothing);
+        await using var command = source.Command(Query, cluster, times, Array.ConvertAll(times, Microseconds.Since1970),
+            EventKind.OperatorAction, ChangeNothing, RevisionStore.Collector);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
         while (await reader.ReadAsync(cancellationToken))
         {

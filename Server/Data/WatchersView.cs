@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Data;
@@ -12,15 +13,12 @@ namespace ClusterPortal.Server.Data;
 /// <param name="Keys">A key with which the machines make comparable digests of their files. No heartbeat is valid with it.</param>
 public sealed record WatchersView(RevisionEnvelope Revision, KeyRing Keys)
 {
-    /// <summary>Heartbeat keys are numbered from 1.</summary>
-    private const byte KeyId = 0;
-
     internal static WatchersView Of(ClusterHead head, ECDsa signingKey)
     {
         var document = CanonicalJson.Write(Secrets.Hide(head.Topology));
         var revision = RevisionSigning.Sign(head.Id, head.Revision.Number, previousHash: "", document, signingKey);
         var derived = HMACSHA256.HashData(Convert.FromBase64String(head.Keys.Keys[0].Secret), "digests of watched files"u8);
-        var keys = new KeyRing { SendWith = KeyId, Keys = [new(KeyId, Convert.ToBase64String(derived))] };
+        var keys = new KeyRing { SendWith = Watching.DigestKeyId, Keys = [new(Watching.DigestKeyId, Convert.ToBase64String(derived))] };
         return new(revision with { ForWatching = true }, keys);
     }
 }

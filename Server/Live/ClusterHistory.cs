@@ -53,8 +53,12 @@ internal sealed record ClusterHistory
     public ClusterHistory WithoutEvents() => Empty(Record.Topology) with { StoredMoves = StoredMoves };
 
     /// <summary>Newest first.</summary>
-    public List<FailoverStory> Failovers(int most, DateTimeOffset now) =>
-        [.. FailoverStories.Tell(Events.Events, Record.Topology, Downtimes, Microseconds.Since1970(now)).Take(most)];
+    public List<FailoverStory> Failovers(int most, DateTimeOffset now)
+    {
+        var own = FailoverStories.Tell(Events.Events, Record.Topology, Downtimes, Microseconds.Since1970(now)).Take(most).ToList();
+        var watched = WatchedMoves.Of(Record, Facts.Events).ToList();
+        return watched.Count == 0 ? own : [.. own.Concat(watched).OrderByDescending(story => story.StartedAt).Take(most)];
+    }
 
     /// <summary>The moves that these starts have ended, oldest first.</summary>
     public List<Arrival> Arrivals(IEnumerable<ClusterEvent> starts) =>

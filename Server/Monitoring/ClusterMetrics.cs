@@ -11,7 +11,8 @@ public static class ClusterMetrics
     [
         .. VerdictMetrics.All.Select(metric => new Metric<ScrapedCluster>(metric.Name, metric.Help, c => metric.Read(c.View))),
         new("clusterportal_nodes", "Nodes in the topology", c => [new(c.Summary.NodesTotal)]),
-        new("clusterportal_nodes_up", "Nodes in a partition with quorum", c => [new(c.Summary.NodesUp)]),
+        new("clusterportal_nodes_up", "Nodes in a partition with quorum. While other software runs the cluster: those that report",
+            c => [new(c.Summary.NodesUp)]),
         new("clusterportal_agents_connected", "Agents of nodes that are connected", c => [new(c.Summary.AgentsConnected)]),
         new("clusterportal_revision", "The newest revision", c => [new(c.Summary.Cluster.Revision)]),
         new("clusterportal_agents_on_revision", "Agents that have applied the newest revision", c => [new(c.Summary.AgentsOnRevision)]),
@@ -29,7 +30,7 @@ public static class ClusterMetrics
             s => s.StartedAt.ToUnixTimeMilliseconds()),
         OfLastFailovers("clusterportal_last_failover_duration_seconds",
             "From the last heartbeat or the command until the group ran elsewhere",
-            s => FailoverTally.TakeOver(s)!.AtMs),
+            s => FailoverTally.TakeOver(s)?.AtMs),
         OfLastFailovers("clusterportal_last_failover_gap_seconds", "The downtime that a probe measured", s => s.ClientGapMs),
         OfLastFailovers("clusterportal_last_failover_downtime_seconds", "The measured downtime, or else the high end of its range",
             s => s.DowntimeMs),
@@ -53,7 +54,7 @@ public static class ClusterMetrics
         new(name, help, c => c.Status.Nodes.Where(n => n.Enrolled).Select(n => new Sample(read(c, n), ("node", n.Name))));
 
     private static Metric<ScrapedCluster> OfLastFailovers(string name, string help, Func<FailoverStory, double?> milliseconds) =>
-        new(name, help, c => c.Status.Failovers.Where(s => FailoverTally.TakeOver(s) is not null)
+        new(name, help, c => c.Status.Failovers.Where(FailoverTally.HasMoved)
             .DistinctBy(s => s.Group, StringComparer.Ordinal).Select(s => new Sample(milliseconds(s) / 1000, ("group", s.Group))));
 
     private static Metric<ScrapedCluster> OfReadiness(string name, string help, Func<FailoverReadiness, double> read) =>
@@ -63,7 +64,7 @@ public static class ClusterMetrics
 
     /// <summary>Unknown while the portal hears no node.</summary>
     private static double? IsUp(ScrapedCluster cluster, NodeStatus node) =>
-        cluster.View.Reports.Count == 0 ? null : cluster.View.Members.Contains(node.Name) ? 1 : 0;
+        cluster.View.Reports.Count == 0 ? null : cluster.View.IsUp(node.Name) ? 1 : 0;
 
     private static IEnumerable<Sample> Buckets(NodeStatus node)
     {

@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Monitoring;
@@ -16,10 +17,13 @@ public sealed class FailoverTally
         ? story.Phases.FirstOrDefault(p => p.Phase == "take-over")
         : null;
 
+    /// <summary>The group has come up on another node.</summary>
+    public static bool HasMoved(FailoverStory story) => story is { Cause: OrderCause.Watched } || TakeOver(story) is not null;
+
     public long Count(ClusterStatus status)
     {
         ArgumentNullException.ThrowIfNull(status);
-        var moves = status.Failovers.Where(s => TakeOver(s) is not null).Select(s => (Cause: s.Id, TakeOver(s)!.Event)).ToList();
+        var moves = status.Failovers.Where(HasMoved).Select(s => (Cause: s.Id, Event: EndOf(s))).ToList();
         lock (_counting)
         {
             if (status.Version <= _version)
@@ -38,4 +42,8 @@ public sealed class FailoverTally
             return _count;
         }
     }
+
+    /// <summary>A move of watched software has no events, so it stands for its own end.</summary>
+    private static (long Id, long Order) EndOf(FailoverStory story) =>
+        TakeOver(story) is { Event: var started } ? (started.Id, started.Order) : (story.Id, Microseconds.Since1970(story.StartedAt));
 }

@@ -18,7 +18,7 @@ public sealed record FailoverStory
     /// <value>The node that takes it over; null: none yet.</value>
     public string? To { get; init; }
 
-    /// <value>Why it moved: <see cref="OrderCause"/>, lease-lost, quorum-lost, restart or shutdown.</value>
+    /// <value>Why it moved: <see cref="OrderCause"/>, lease-lost, quorum-lost, restart, shutdown, or watched for other software.</value>
     public required string Cause { get; init; }
 
     /// <value>When the first event of the failover happened.</value>

@@ -38,4 +38,7 @@ public static class OrderCause
 
     /// <summary>The owner stopped the group by itself, as it does when it loses its lease.</summary>
     public const string Stopped = "stopped";
+
+    /// <summary>Watched software has moved the group, and does not say why.</summary>
+    internal const string Watched = "watched";
 }

@@ -54,7 +54,7 @@ public static class ClusterJudge
             status.Cluster,
             view.Verdict,
             status.Nodes.Count,
-            status.Nodes.Count(n => view.Members.Contains(n.Name)),
+            status.Nodes.Count(n => view.IsUp(n.Name)),
             status.Nodes.Count(n => n.Connected),
             view.Reports.Count(r => RevisionMatch.IsCurrent(status, r)),
             [.. Addresses(status.Topology).Select(a => new AddressOwner(a.Address, view.HoldersOf(a.Address).FirstOrDefault()))],

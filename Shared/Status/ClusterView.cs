@@ -85,6 +85,9 @@ public sealed class ClusterView
     /// <value>Other software runs the cluster, so quorum means nothing. The reports show what that software holds.</value>
     internal bool IsObserved { get; }
 
+    /// <summary>Observers form no partition, so their reports count instead.</summary>
+    internal bool IsUp(string node) => IsObserved ? IsReporting(node) : Members.Contains(node);
+
     /// <value>For plans, actions and rollouts. See <see cref="Watching"/>.</value>
     internal ClusterView WithoutWatch => field ??= _isWatched ? Of(Status.WithoutWatch(), _now) : this;
 

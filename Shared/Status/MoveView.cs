@@ -22,9 +22,11 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
     public bool IsOutage => IsFailover && Cause != OrderCause.Condition;
 
     public static bool IsFault(string cause) =>
-        cause is OrderCause.NodeLost or OrderCause.ResourceFailed or OrderCause.Condition or EventKind.LeaseLost or EventKind.QuorumLost;
+        cause is OrderCause.NodeLost or OrderCause.ResourceFailed or OrderCause.Condition or EventKind.LeaseLost or EventKind.QuorumLost
+            or OrderCause.Watched;
 
-    internal static List<MoveView> Of(ClusterView view) =>
+    /// <summary>A move of watched software is known only once it has ended.</summary>
+    internal static List<MoveView> Of(ClusterView view) => view.IsObserved ? [] :
     [
         .. view.Groups.Where(group => view.Reports.Count > 0 && group.IsWanted && !group.Declared.OnEveryMember)
             .Select(group => FromRecord(view, group)).OfType<MoveView>().Where(move => move.Proceeds(view)),

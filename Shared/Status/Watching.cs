@@ -8,6 +8,9 @@ namespace ClusterPortal.Shared.Status;
 /// </summary>
 internal static class Watching
 {
+    /// <summary>The only key of a machine that has added itself. Heartbeat keys are numbered from 1.</summary>
+    public const byte DigestKeyId = 0;
+
     /// <summary>Other software runs the cluster. Voters without a predecessor may have quorum meanwhile.</summary>
     /// <param name="reports">As the agents have sent them.</param>
     public static bool OthersServe(IReadOnlyList<NodeReport> reports, bool hasQuorum)
@@ -19,6 +22,9 @@ internal static class Watching
     }
 
     public static bool HasWatch(this NodeReport report) => report.CutOver?.Watch is not null;
+
+    /// <summary>The machine has added itself, and has never had a heartbeat key or a secret.</summary>
+    public static bool IsKeyless(this NodeReport report) => report.IsObserving() && report.KeyIds is [DigestKeyId];
 
     /// <summary>With the previous software's groups in the place of the agent's own.</summary>
     public static NodeReport WithWatchedGroups(this NodeReport report) =>

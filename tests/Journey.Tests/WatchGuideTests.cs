@@ -30,6 +30,7 @@ public sealed class WatchGuideTests(ITestOutputHelper output) : IDisposable
             await visit.PictureAsync("command");
             await visit.Page.GetByRole(AriaRole.Link, new() { Name = "Open web" }).ClickAsync();
             await SaysAsync(visit, "192.0.2.100 is on lb1");
+            await visit.SeesAsync("main .verdict.good", "Observing");
             await visit.PictureAsync("owner");
 
             await FailOverAsync(visit);
@@ -70,6 +71,8 @@ public sealed class WatchGuideTests(ITestOutputHelper output) : IDisposable
         Run("lb1", "systemctl stop keepalived");
         await SaysAsync(visit, "192.0.2.100 is on lb2");
         await SaysAsync(visit, "lb1 cannot take over");
+        await visit.SeesAsync("main .figures", "lb1 to lb2");
+        Assert.Matches(@"lb1 +lb2 +watched", Run("portal", "clusterportal get failovers"));
         Run("lb1", "systemctl start keepalived");
         await SaysAsync(visit, "192.0.2.100 is on lb1");
     }

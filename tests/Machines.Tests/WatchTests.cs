@@ -74,6 +74,7 @@ public sealed class WatchTests : IDisposable
         Assert.Single(_portal.Incidents());
         Assert.Contains($"{Vip} is on {Node(2)}.", _portal.Ask("status"), StringComparison.Ordinal);
         Assert.Contains($"moved from {Node(1)} to {Node(2)}.", _portal.Ask("availability"), StringComparison.Ordinal);
+        Assert.Matches($"{Node(1)} +{Node(2)} +watched", _portal.Ask("get failovers"));
         Assert.Empty(_portal.OpenedAlerts());
     }
 

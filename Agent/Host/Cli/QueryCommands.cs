@@ -11,6 +11,7 @@ using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -58,7 +59,8 @@ internal static class QueryCommands
     {
         var status = Status(args);
         FailoverHistory.Read(args.GetRequiredValue(ChangeSession.StateFolder), status).Print(printer);
-        FailoverView.NoteIfWatched(status);
+        if (ClusterView.Of(status).IsObserved)
+            Terminal.Note("Only a portal records the failovers of the previous software.");
     }
 
     private static void PrintReadiness(ParseResult args, Printer printer)

@@ -5,6 +5,7 @@ using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -83,7 +84,15 @@ internal static class AccessCommands
         async Task RevokeAgentAsync(Session session)
         {
             var name = session.Args.GetRequiredValue(node);
-            await SendDeleteAsync(session, $"{await session.ClusterAsync()}/agents/{PortalRequest.Segment(name)}");
+            var path = await session.ClusterAsync();
+            var before = CliJson.Read<ClusterStatus>(await session.Portal.GetAsync(path + "/status"));
+            await SendDeleteAsync(session, $"{path}/agents/{PortalRequest.Segment(name)}");
+            if (before.Nodes.Any(one => one.Report?.IsKeyless() == true))
+            {
+                Terminal.Note($"The cluster is only watched, so {name} has no key and no secret. You can uninstall its agent.");
+                return;
+            }
+
             Terminal.Note($"{name} still has the heartbeat keys. While the topology names it, it stays a member and gets new revisions.");
             Terminal.Note("To exclude it: stop or fence it, run \"clusterportal rotate-keys\", then change the secrets in the topology.");
             Terminal.Note($"When {name} boots again and learns of this, it starts nothing. Under the policies two-node and ping, it starts "

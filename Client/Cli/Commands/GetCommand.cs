@@ -19,7 +19,11 @@ internal static class GetCommand
             session.Printer.Print(topology, () => YamlText.Lines(topology));
         }),
         Session.Run(new Command("ipvs", "List the real servers in each director's IPVS table."), IpvsAsync),
-        Session.Run(GetVerb.Failovers(), FailoversAsync),
+        Session.Run(GetVerb.Failovers(), async session =>
+        {
+            var rows = (await session.Portal.GetAsync(await session.ClusterAsync() + "/status"))["failovers"]?.AsArray() ?? [];
+            session.Printer.Print(rows, () => FailoverView.Lines(rows.Select(CliJson.Read<FailoverStory>)));
+        }),
         Session.Run(GetVerb.Readiness(), async session =>
         {
             var readiness = await session.Portal.GetAsync(await session.ClusterAsync() + "/readiness");
@@ -76,14 +80,6 @@ internal static class GetCommand
                 $"{await session.ClusterAsync()}/revisions/{session.Args.GetValue(revision)}/diff");
             session.Printer.Print(changes, () => new Listing("change", "path=pointer", "before", "after").Lines(changes.AsArray()));
         });
-    }
-
-    private static async Task FailoversAsync(Session session)
-    {
-        var status = await session.Portal.GetAsync(await session.ClusterAsync() + "/status");
-        var rows = status["failovers"]?.AsArray() ?? [];
-        session.Printer.Print(rows, () => FailoverView.Lines(rows.Select(CliJson.Read<FailoverStory>)));
-        FailoverView.NoteIfWatched(CliJson.Read<ClusterStatus>(status));
     }
 
     private static async Task IpvsAsync(Session session)

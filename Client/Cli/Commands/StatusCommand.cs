@@ -70,7 +70,9 @@ internal static class StatusCommand
             var all = (await session.Portal.GetAsync("clusters")).AsArray();
             if (all.Count != 1)
             {
-                var hint = all.Count == 0 ? "Create a cluster with import or apply." : "For details: clusterportal status CLUSTER";
+                var hint = all.Count == 0
+                    ? "Create a cluster with import or apply. To watch one that runs, use \"create watch-command\"."
+                    : "For details: clusterportal status CLUSTER";
                 return new Screen(all, [.. Listing.Clusters.Lines(all), "", hint],
                     [.. all.Select(c => ($"{c?["cluster"]?["name"]}", CliJson.Read<Verdict>(c?["verdict"])))]);
             }

@@ -1,7 +1,6 @@
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Shell.Views;
 
@@ -11,13 +10,6 @@ internal static class FailoverView
     public static IEnumerable<string> Lines(IEnumerable<FailoverStory> failovers) => Table.Of(
         ["STARTED", "GROUP", "FROM", "TO", "CAUSE", "DOWNTIME"],
         failovers.Select(one => new[] { Wording.Time(one.StartedAt), one.Group, one.From, one.To, one.Cause, Downtime(one) }));
-
-    /// <summary>The list of a watched cluster is empty, which must not read as if it had never failed over.</summary>
-    public static void NoteIfWatched(ClusterStatus status)
-    {
-        if (ClusterView.Of(status).IsObserved)
-            Terminal.Note("Failovers of the previous software are not listed. A portal has them in \"clusterportal availability\".");
-    }
 
     /// <summary>Null: it is unknown. One figure keeps its milliseconds.</summary>
     public static string? Downtime(FailoverStory move)

@@ -57,14 +57,16 @@ internal sealed class OutageSpans(ClusterHistory history, ClusterStatus status)
         var length = TimeSpan.FromMilliseconds(range.Ms ?? 0);
         var end = outage.Lasts || outage.From + length >= status.At ? status.At : outage.From + length;
         var story = move is { WasOnlyPaused: false } ? move.Story : null;
+        var cause = OutageCauses.Of(outage, move, shared.Group.Name, history.Events.Events);
+        var watchedMove = cause.Code == OutageCause.Failover ? WatchedMoves.IdOf(outage) : null;
         var span = new AvailabilitySpan(status.Cluster.Id, "", -Math.Max(1, outage.FirstOrder), ServedState.NotServed, end - length, end)
         {
             IsOpen = outage.Lasts,
-            Cause = OutageCauses.Of(outage, move, shared.Group.Name, history.Events.Events),
+            Cause = cause,
             IsMeasured = range.IsMeasured,
             DowntimeBound = range.HighMs is null ? DowntimeBounds.AtLeast : range.Bound,
             UnknownMs = (range.Ms ?? 0) - range.LowMs,
-            FailoverId = story?.Id,
+            FailoverId = story?.Id ?? watchedMove,
             Timeline = story is null ? null : story with { Finished = true, Candidates = CandidatesOf(story) },
         };
         return [.. shared.Subjects.Select(subject => span with { Subject = subject })];

@@ -1,4 +1,5 @@
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Outages;
 
@@ -16,6 +17,9 @@ internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue
     /// <value>The words for a fault that the status may not show.</value>
     public string? Detail { get; init; }
 
+    /// <value>An observer has seen it of the previous software.</value>
+    public bool IsWatched { get; init; }
+
     /// <summary>Null unless the fact is an outage in the status.</summary>
     public static OutageCause? CauseOf(Fact fact) => fact.Said(Code) is { } code && fact.Said(FactEvent.Detail) is { } message
         ? new(code, message) { MoveCause = fact.Said(MoveCause) }
@@ -26,6 +30,8 @@ internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue
         var reading = clock.At(now);
         var fact = new Fact(Key, Former, Value, From is { } from ? At(from) : null, At(To));
         var data = FactEvent.Particulars([fact], reading).ToDictionary(StringComparer.Ordinal);
+        if (IsWatched)
+            data[WatchedMoves.Mark] = "true";
         if (Detail is not null)
             data[FactEvent.Detail] = Detail;
         if (Cause is not null)

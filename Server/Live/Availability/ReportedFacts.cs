@@ -158,7 +158,8 @@ internal sealed class ReportedFacts
             _agreedUntil[key] = _lookedAt - StalenessOf(report) - (told == SignalValue.Good ? Unnoticed(group, report) : TimeSpan.Zero);
         if (value is null)
             return null;
-        return new(new(key, told, value.Value, _agreedUntil.Remove(key, out var until) ? until : null, now), now);
+        DateTimeOffset? from = _agreedUntil.Remove(key, out var until) ? until : null;
+        return new(new(key, told, value.Value, from, now) { IsWatched = report.IsObserving() }, now);
     }
 
     private bool HasShown(string group, string node, SignalValue value) =>

@@ -40,7 +40,8 @@ internal static class VerdictRules
     public static Verdict Of(ClusterView view)
     {
         var worst = Worst(view);
-        var (word, details) = worst is null ? Healthy(view) : Word(view, worst);
+        var leading = worst ?? view.Problems.FirstOrDefault(problem => problem.Code == ProblemCode.Observing);
+        var (word, details) = leading is null ? Healthy(view) : Word(view, leading);
         var data = details.ToDictionary(d => d.Name, d => d.Value, StringComparer.Ordinal);
         if (view.Reports.Count > 0 && QuorumChange.Pending(view, view.Status.Topology) is { } change)
         {
@@ -204,7 +205,13 @@ internal static class VerdictRules
     private static (string, string)[] WatchedOwners(ClusterView view)
     {
         var held = view.Groups.SelectMany(group => group.Addresses).Where(vip => view.HoldersOf(vip).Any()).ToList();
-        return held.Count == 0 ? [] : [("variant", "watched"), ("address", Some(held)), ("node", Names(held.SelectMany(view.HoldersOf)))];
+        if (held.Count == 0)
+            return [];
+        var owners = held.SelectMany(view.HoldersOf).Distinct(StringComparer.Ordinal).ToList();
+        (string, string)[] all = [("address", Some(held)), ("node", Names(owners))];
+        if (held.Count == 1 && owners.Count == 1)
+            return [("variant", "watched"), .. all];
+        return [("variant", "watched-several"), ("places", Some(held.Select(vip => $"{vip} ({Names(view.HoldersOf(vip))})"))), .. all];
     }
 
     private static bool AreOutOfService(ClusterStatus status, IReadOnlyList<string> nodes) =>

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Remedies;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
@@ -32,12 +33,30 @@ internal static class WatchRules
     private static Finding Observing(ClusterView view)
     {
         var observers = view.Reports.Where(report => report.IsObserving()).Select(report => report.Node).ToList();
-        return new(ProblemCode.Observing, Warning, SubjectKind.Cluster, "",
+        if (view.Status.Topology.Incomplete == true)
+        {
+            return new(ProblemCode.Observing, Warning, SubjectKind.Cluster, "",
+                $"The agents on {Names(observers)} only observe, and cannot take over.", WatchedTopology.NotComplete)
+            { Nodes = observers };
+        }
+
+        return new(ProblemCode.Observing, IsAsIntended(view) ? Info : Warning, SubjectKind.Cluster, "",
             $"The agents on {Names(observers)} only observe, so ClusterPortal does not fail over.", ProblemRemedies.TakeOver)
         {
             Nodes = observers,
             Action = new(OperationKind.TakeOver),
         };
+    }
+
+    /// <summary>
+    /// A cluster that was enrolled to be watched is well while each VIP has one owner. Any other awaits its take-over, and a script may
+    /// wait for a good verdict before it removes the previous software.
+    /// </summary>
+    private static bool IsAsIntended(ClusterView view)
+    {
+        var vips = view.Groups.Where(group => group.IsWanted).SelectMany(group => group.Addresses).ToList();
+        var isSeenWhole = view.Reports.Count == view.Status.Nodes.Count && view.Reports.All(report => report.IsKeyless());
+        return isSeenWhole && vips.Count > 0 && vips.TrueForAll(vip => view.HoldersOf(vip).Count() == 1);
     }
 
     private static IEnumerable<Finding> Vips(ClusterView view, GroupView group)

@@ -143,6 +143,8 @@ public sealed class FakePortal : IAsyncDisposable
             return "{}";
         if (message["type"]?.GetValue<int>() != 1)
             return null;
+        if (message["target"]!.GetValue<string>() == nameof(IAgentHub.Clock)) // as a portal before 0.7.0
+            return $$"""{"type":3,"invocationId":"{{message["invocationId"]}}","error":"Unknown hub method 'Clock'"}""";
         var argument = message["arguments"]![0]!;
         string? result = null;
         switch (message["target"]!.GetValue<string>())

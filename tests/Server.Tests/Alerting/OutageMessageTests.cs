@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Server.Tests.Cli;
+using ClusterPortal.Server.Tests.Failovers;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Tests.Alerting;
@@ -88,10 +89,14 @@ public sealed class OutageMessageTests(PagingPortal paging) : IClassFixture<Pagi
         var service = healthy.Topology.VirtualServices[0];
 
         cluster.Show(healthy.Without("web1").With("lb1", r => r.Directing(service, "192.0.2.21:80")));
+        // The played reports have had the VIP on lb1 from the start, so the facts date the move before that.
+        var movedUs = DateTimeOffset.UtcNow.AddMinutes(-1).ToUnixTimeMilliseconds() * 1_000;
         await agent.EventsAsync(
             Said(1, EventKind.NodeDead, ("peer", "web1"), ("sinceMs", "2000")),
             Said(2, EventKind.OrderGiven, ("group", "vip"), ("reason", "start"), ("cause", OrderCause.NodeLost)),
-            Said(3, EventKind.GroupStarted, ("group", "vip")));
+            Said(3, EventKind.GroupStarted, ("group", "vip")),
+            Said(4, EventKind.SignalChanged, PlayedFacts.Holds("web1", "vip", false, movedUs - 2_000_000, movedUs - 1)),
+            Said(5, EventKind.SignalChanged, PlayedFacts.Holds("lb1", "vip", true, movedUs - 1, movedUs)));
         await receiver.ToldAsync("web1 is lost");
         cluster.Show(healthy.With("lb1", r => r.Directing(service)));
         await receiver.ToldAsync("[resolved] web1 is lost");

@@ -30,6 +30,30 @@ public sealed class WatchedClusterTests
     }
 
     [Fact]
+    public void A_cluster_that_was_enrolled_to_be_watched_is_well_but_one_that_awaits_its_take_over_is_not()
+    {
+        var keyless = Keyless(Calm);
+        var summary = ClusterJudge.Summary(keyless, Pictures.Now);
+        Assert.Equal(("good", VerdictWord.Observing, 2), (summary.Verdict.Grade, summary.Verdict.Word, summary.NodesUp));
+        Assert.Equal("warn", ClusterView.Of(Calm).Verdict.Grade);
+        Assert.Equal("warn", ClusterView.Of(Keyless(Watched())).Verdict.Grade);
+
+        var incomplete = ClusterView.Of(keyless with { Topology = keyless.Topology with { Incomplete = true } });
+        Assert.Equal("warn", incomplete.Verdict.Grade);
+        Assert.Contains("cannot take over", incomplete.Problems.Single(one => one.Code == ProblemCode.Observing).Message);
+
+        static ClusterStatus Keyless(ClusterStatus status) =>
+            status.With("lb1", report => report with { KeyIds = [0] }).With("lb2", report => report with { KeyIds = [0] });
+    }
+
+    [Fact]
+    public void A_VIP_on_two_nodes_is_named_with_both_during_a_failover()
+    {
+        var verdict = ClusterView.Of(Changing(Watched("lb1", "lb2"), "lb2")).Verdict;
+        Assert.Equal($"{Vip} (lb1, lb2)", verdict.Data["places"]);
+    }
+
+    [Fact]
     public void Two_masters_and_no_master_are_alerts_once_a_failover_would_be_over()
     {
         Assert.Equal(["address-twice vip"], Faults(Watched("lb1", "lb2")));

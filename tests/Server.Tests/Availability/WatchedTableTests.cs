@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -27,6 +28,23 @@ public sealed class WatchedTableTests
         Assert.Equal("Group vip moved from lb1 to lb2.", incident.Cause.Message);
         Assert.InRange(incident.DowntimeLowMs!.Value, 25_000, 30_000);
         Assert.InRange(incident.DowntimeHighMs!.Value, 30_000, 35_000);
+    }
+
+    [Fact]
+    public void A_move_is_listed_and_counted_as_a_failover_of_its_incident()
+    {
+        var tally = new FailoverTally();
+        var status = Watched(owner: "lb1", director: "lb1");
+        _web.Play(status, 60);
+        Assert.Equal(0, tally.Count(status with { Version = 1, Failovers = _web.History.Failovers(20, _web.Now) }));
+        _web.Play(Watched(owner: null, director: null, isChanging: true), 3);
+        _web.Play(Watched(owner: "lb2", director: "lb2"), 60);
+
+        var move = Assert.Single(_web.History.Failovers(20, _web.Now));
+        Assert.Equal(("lb1", "lb2", "watched", true), (move.From, move.To, move.Cause, move.Finished));
+        Assert.InRange(3_000, move.DowntimeLowMs!.Value, move.DowntimeHighMs!.Value);
+        Assert.Equal(move.Id, Assert.Single(_web.Incidents()).FailoverId);
+        Assert.Equal(1, tally.Count(status with { Version = 2, Failovers = [move] }));
     }
 
     [Fact]

@@ -10,6 +10,7 @@ public sealed class DrawnFieldTests
     private static readonly Dictionary<string, string> NotDrawn = new(StringComparer.Ordinal)
     {
         ["ClusterTopology.Name"] = "The portal refuses to rename a cluster.",
+        ["ClusterTopology.Incomplete"] = "It only prevents the take-over of a watched cluster. No member acts on it.",
         ["Node.Name"] = "The simulated machines have fixed names. Nodes are removed, and come back by a rollback.",
         ["Node.Maintenance"] = "The actions maintenance and end-maintenance change it, and are drawn.",
         ["Node.OutOfService"] = "It only records what out-of-service has changed. No agent acts on it.",

@@ -8,11 +8,11 @@ namespace ClusterPortal.Server.Tests.Changes;
 /// <summary>The values that an administrator gives a single field. Flags and enumerations take all of theirs, and need no row.</summary>
 internal static class FieldValues
 {
-    /// <summary>These have edits of their own, or change only together with other fields.</summary>
+    /// <summary>These have edits of their own, change only together with other fields, or are set by the portal.</summary>
     private static readonly HashSet<string> Tied =
     [
         "ClusterTopology.Nodes", "Group.Disabled", "Group.Unmanaged", "Node.Maintenance", "Node.OutOfService", "Resource.OnEveryMember",
-        "Resource.Disabled",
+        "Resource.Disabled", "ClusterTopology.Incomplete",
     ];
 
     /// <summary>By type and field, or by the field alone: alternatives in JSON, where # is a new number.</summary>

@@ -42,9 +42,7 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             var status = await _user.OkAsync("status");
             Assert.Contains(" is on a. The previous software runs the cluster", status, StringComparison.Ordinal);
             Assert.DoesNotMatch("(?i)quorum|stopped", status);
-            var failovers = await _user.RunAsync(0, ["get", "failovers"]);
-            Assert.Contains("clusterportal availability", failovers.Errors, StringComparison.Ordinal);
-            Assert.Contains("clusterportal availability", cluster.Agents.Command(1, "get failovers"), StringComparison.Ordinal);
+            Assert.Contains("Only a portal records", cluster.Agents.Command(1, "get failovers"), StringComparison.Ordinal);
 
             Assert.Contains("runs on a.", await _user.OkAsync("take-over", "--allow", "none"), StringComparison.Ordinal);
             await cluster.UntilAsync(s => RealCluster.Runs(s, "a", s.Topology.Groups[0].Name), "a runs the group");
