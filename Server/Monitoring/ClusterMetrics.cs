@@ -19,7 +19,7 @@ public static class ClusterMetrics
         new("clusterportal_vip_owner", "1 for the node that answers for the VIP. No series without one",
             c => c.Summary.Addresses.Where(a => a.Node is not null).Select(a => new Sample(1, ("vip", a.Address), ("node", a.Node!)))),
         new(NodeMetrics.GroupEnabled.Name, NodeMetrics.GroupEnabled.Help, c => NodeMetrics.GroupEnabled.Read(c.Status.Topology)),
-        OfNodes("clusterportal_node_up", "1 if the enrolled node is in a partition with quorum. No series while no node reports", IsUp),
+        OfNodes("clusterportal_node_up", "1 if the enrolled node counts in clusterportal_nodes_up. No series while no node reports", IsUp),
         OfNodes("clusterportal_node_reporting", "1 while the portal has a current report", (c, n) => c.View.IsReporting(n.Name) ? 1 : 0),
         OfNodes("clusterportal_node_report_age_seconds", "Time since the node's last report. No series until this portal has had one",
             (c, n) => n.ReportedAt is { } at ? Math.Round(Math.Max(0, (c.Now - at).TotalSeconds), 3) : null),

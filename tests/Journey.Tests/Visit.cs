@@ -55,7 +55,7 @@ internal sealed class Visit
 
     public Task PressAsync(string button) => Page.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync();
 
-    public Task PictureAsync(string name) => _session.PictureAsync($"journey-{_cluster}-{name}");
+    public Task PictureAsync(string name, bool fullPage = true) => _session.PictureAsync($"journey-{_cluster}-{name}", fullPage);
 
     private async Task SignInAsync(string link)
     {

@@ -29,7 +29,7 @@ public sealed class WatchGuideTests(ITestOutputHelper output) : IDisposable
             await visit.SeesAsync("main [role=status]", "Connected: 2 of 2");
             await visit.PictureAsync("command");
             await visit.Page.GetByRole(AriaRole.Link, new() { Name = "Open web" }).ClickAsync();
-            await SaysAsync(visit, "192.0.2.100 is on lb1");
+            await HeadlineSaysAsync(visit, "192.0.2.100 is on lb1");
             await visit.SeesAsync("main .verdict.good", "Observing");
             await visit.PictureAsync("owner");
 
@@ -51,6 +51,9 @@ public sealed class WatchGuideTests(ITestOutputHelper output) : IDisposable
 
     private static Task SaysAsync(Visit visit, string text) =>
         Assertions.Expect(visit.Page.Locator("main")).ToContainTextAsync(text, new() { Timeout = 30_000 });
+
+    private static Task HeadlineSaysAsync(Visit visit, string text) =>
+        Assertions.Expect(visit.Page.Locator("main .verdict")).ToContainTextAsync(text, new() { Timeout = 30_000 });
 
     /// <summary>As an ordinary user, once as it is and once after "sudo". The token must be in no log.</summary>
     private void Paste(string command)
@@ -74,19 +77,19 @@ public sealed class WatchGuideTests(ITestOutputHelper output) : IDisposable
         await visit.SeesAsync("main .figures", "lb1 to lb2");
         Assert.Matches(@"lb1 +lb2 +watched", Run("portal", "clusterportal get failovers"));
         Run("lb1", "systemctl start keepalived");
-        await SaysAsync(visit, "192.0.2.100 is on lb1");
+        await HeadlineSaysAsync(visit, "192.0.2.100 is on lb1");
     }
 
     private async Task SplitAsync(Visit visit)
     {
         Run("lb2", $"sed -i 's/router_id 51/router_id 52/' {File} && systemctl restart keepalived");
-        await SaysAsync(visit, "split-brain");
+        await HeadlineSaysAsync(visit, "Split-brain: a VIP is on two nodes");
         await SaysAsync(visit, "differ in virtual_router_id");
-        await visit.PictureAsync("split");
+        await visit.PictureAsync("split", fullPage: false);
         Run("lb2", $"sed -i 's/router_id 52/router_id 51/' {File} && systemctl restart keepalived");
         Run("lb1", "systemctl restart keepalived"); // its announcement ends the split for the router, too
         Run("client", "timeout 60 sh -c 'until curl -s -m 1 192.0.2.100 | grep lb1; do sleep 0.2; done'");
-        await SaysAsync(visit, "192.0.2.100 is on lb1");
+        await HeadlineSaysAsync(visit, "192.0.2.100 is on lb1");
     }
 
     private async Task TakeOverAsync(Visit visit)
