@@ -105,6 +105,20 @@ public class LvsScriptTests
         Read(("lvs", Service + line)).Lines, l =>
             l.Outcome is ImportOutcome.Error && l.Message.Contains(message, StringComparison.Ordinal));
 
+    [Theory]
+    [InlineData("ipvsadm -A -t $V:80 -s rr", false)]
+    [InlineData("/sbin/ipvsadm -At \"${V}:80\" -s wlc >/dev/null", false)]
+    [InlineData("ipvsadm -A --tcp-service 192.0.2.9:80", false)]
+    [InlineData("ipvsadm -A -u $V:80", true)]
+    [InlineData("ipvsadm -A -t $V:8080", true)]
+    [InlineData("ipvsadm -A -t $OTHER:80", true)]
+    [InlineData("ipvsadm -A -t $V:80 && ipvsadm -A -t $V:443", true)]
+    public void A_line_of_another_branch_is_a_warning_only_if_its_service_is_not_imported(string line, bool warns)
+    {
+        var report = Read(("lvs", $"{Service}case $1 in\nstart) ipvsadm -a -t $V:80 -r 10.0.0.1;;\nrestart)\n{line}\n;;\nesac\n"));
+        Assert.Equal(warns, report.Lines.Any(one => one.Message.Contains("its service is not imported", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void A_pasted_listing_gives_its_table() => Assert.Equal(
         Read(("rules", "-A -t 192.0.2.9:80 -s wlc -p 60\n-a -t 192.0.2.9:80 -r 10.0.0.1:81 -m -w 3\n")).Created().Table(),

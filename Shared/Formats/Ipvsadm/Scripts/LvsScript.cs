@@ -14,6 +14,8 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
     private readonly Dictionary<SourceFile, ShellSyntax> _parsed = [];
     private bool _declares;
 
+    private StartedServices Started => field ??= new(_variables);
+
     /// <returns>The addresses that the script adds on a director.</returns>
     public static IReadOnlyList<IpResource> Read(SourceFile file, IpvsadmReader table, ImportContext context) =>
         new LvsScript(table, context).Read(file);
@@ -46,7 +48,7 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
             else if (walk.Visited.Contains(line))
                 line.Applied($"Followed to find what the script does on start.");
             else if (line.Clean.Contains(" -A", StringComparison.Ordinal)
-                && line.Clean.Contains("ipvs", StringComparison.OrdinalIgnoreCase))
+                && line.Clean.Contains("ipvs", StringComparison.OrdinalIgnoreCase) && !Started.AreRepeatedBy(line.Clean))
                 line.Say(_declares ? ImportOutcome.Warning
                     : ImportOutcome.Error, $"The script does not reach this line on start, so its service is not imported.");
             else
@@ -126,6 +128,8 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
         }
         if (adds && call.Uncertain)
             line.Warning(1, $"This line depends on a condition that only the node can decide. It is imported as if the condition held.");
+        if (adds)
+            Started.Add(words);
         table.Take(line, words);
         return adds || removes ? true : null;
     }
