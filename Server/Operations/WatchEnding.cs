@@ -3,6 +3,7 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
+using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Server.Operations;
 
@@ -17,7 +18,7 @@ public sealed class WatchEnding(RevisionStore revisions, ClusterLoader loader, T
     {
         var watched = cluster.Head;
         if (watched.Topology.Incomplete == true)
-            throw new OperationFailedException(WatchedTopology.NotComplete);
+            throw new OperationFailedException(ProblemRemedies.CompleteTopology);
         var ended = await revisions.EndWatchingAsync(watched, run.Now.By, run.Ending);
         if (ended.Error is { } error)
             throw new OperationFailedException(Sentence.Reported(error.Message));

@@ -10,9 +10,6 @@ namespace ClusterPortal.Shared.CutOver;
 /// </summary>
 internal static class WatchedTopology
 {
-    public static Sentence NotComplete => $"The topology is incomplete, because the nodes' files could not be imported in full, or a "
-        + $"node is missing. To see why, choose \"Read the configuration\" or run \"clusterportal collect --dry-run\".";
-
     public static Sentence NotTakenOver => $"This cluster is only watched, and its agents have no heartbeat keys. Take it over first.";
 
     public static Sentence NameTaken(string cluster) => $"The cluster \"{cluster}\" exists, and machines cannot add themselves to it. "

@@ -254,6 +254,10 @@ internal static class ProblemRemedies
 
     public static Sentence TakeOver => $"Take over from the previous software.";
 
+    public static Sentence CompleteTopology =>
+        $"The topology is incomplete, because the nodes' files could not be imported in full, or a "
+        + $"node is missing. To see why, choose \"Read the configuration\" or run \"clusterportal collect --dry-run\".";
+
     public static Sentence Wait => $"Wait: the cluster goes on by itself.";
 
     public static Sentence WaitForRollout => $"Wait for the staged rollout to reach it.";

@@ -1,5 +1,4 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Remedies;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
@@ -36,7 +35,7 @@ internal static class WatchRules
         if (view.Status.Topology.Incomplete == true)
         {
             return new(ProblemCode.Observing, Warning, SubjectKind.Cluster, "",
-                $"The agents on {Names(observers)} only observe, and cannot take over.", WatchedTopology.NotComplete)
+                $"The agents on {Names(observers)} only observe, and cannot take over.", ProblemRemedies.CompleteTopology)
             { Nodes = observers };
         }
 

@@ -90,7 +90,7 @@ public sealed class AddressServiceTests : IDisposable
 
     private void Serve()
     {
-        _keeper.Add([First, Second], _ => _keeper.Serve([new(First, Burst: 1, _ => { }), new(Second, Burst: 1, _ => { })]));
+        _keeper.Add([First, Second], _ => _keeper.Serve([new(First, Burst: 1, (_, _) => { }), new(Second, Burst: 1, (_, _) => { })]));
         Wait.Until(() => Events(EventKind.ArpSent, Second) == 1, () => "the addresses are not announced");
     }
 

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Inspection.CutOver;
@@ -34,7 +35,7 @@ internal sealed record Observation(string Node, HostFindings Host, IReadOnlyList
         Obstacles = [.. Host.Groups.Select(g => Obstacle(g, standby, ipvsObstacle)).OfType<Sentence>()
             .Concat(Host.Unprobed.Where(group => !group.Disabled).Select(group => (Sentence)
                 $"The replicated database in {group.Name} cannot be taken over while it runs. See docs/guides/pacemaker.md."))
-            .Concat(Host.Topology.Incomplete == true ? [WatchedTopology.NotComplete] : [])
+            .Concat(Host.Topology.Incomplete == true ? [ProblemRemedies.CompleteTopology] : [])
             .Concat(Retirement.Obstacles(Predecessors)).Distinct().Take(MostLines).Select(Sentence.Text)],
     };
 

@@ -11,6 +11,7 @@ using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Inspection.CutOver;
@@ -68,7 +69,7 @@ internal sealed class Observer(
     /// <value>Why nothing may end the observing, not even by force; null: something may.</value>
     public Sentence? ReasonToObserve => memory switch
     {
-        { Topology.Incomplete: true } => WatchedTopology.NotComplete,
+        { Topology.Incomplete: true } => ProblemRemedies.CompleteTopology,
         { Revision.ForWatching: true } => WatchedTopology.NotTakenOver,
         _ => null,
     };
