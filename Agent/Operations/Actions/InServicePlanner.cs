@@ -74,11 +74,21 @@ internal sealed class InServicePlanner(ClusterView before, string node)
     {
         if (IsInStandby(view) || view.ReportOf(node) is not { Membership.Maintenance: false } report)
             return null;
-        if (view.Groups.SelectMany(group => group.Unfit).Any(one => one.Node == node && one.Reason == ExclusionReason.Standby))
+        if (view.Groups.Any(group => group.Unfit.Any(one => one.Node == node && IsOutdated(one, group, report))))
             return $"{node} has not confirmed it yet";
         var failing = report.Conditions.FirstOrDefault(condition => condition.RulesOut && IsDeclared(view, condition));
         return failing is null ? null : (Sentence)$"the condition {failing.Name} fails on {node}: {Sentence.Reported(failing.Detail)}";
     }
+
+    /// <summary>The coordinator hears a heartbeat later than the node itself that its standby has ended, or a condition passes.</summary>
+    private static bool IsOutdated(CandidateReport exclusion, GroupView group, NodeReport own) => exclusion.Reason switch
+    {
+        ExclusionReason.Standby => true,
+        ExclusionReason.Condition => own.Conditions.Any(condition =>
+            condition is { State: ConditionState.Passing, RulesOut: false }
+            && (condition.Group, condition.Name) == (group.Name, exclusion.Condition)),
+        _ => false,
+    };
 
     private static bool IsDeclared(ClusterView view, ConditionReport reported) => view.Group(reported.Group) is { IsWanted: true } group
         && GroupConditions.Of(group.Declared).Any(condition => condition.Name == reported.Name && condition.Leader != true);

@@ -130,6 +130,22 @@ public sealed class OutOfServiceTests
         Assert.Null(plan.WaitsFor(Status(Topology)));
     }
 
+    [Fact]
+    public void The_return_waits_until_the_coordinator_has_heard_that_a_condition_passes_again()
+    {
+        var group = Topology.Groups[0] with { Conditions = [new FileCondition { Name = "up", Path = "/run/up" }] };
+        var topology = Topology with { Groups = [group] };
+        ConditionReport passing = new() { Group = "vip", Name = "up", Kind = "file", State = ConditionState.Passing };
+        var recovered = Status(topology).With("lb2", report => report with { Conditions = [passing] });
+        CandidateReport[] candidates =
+            [new("lb1", "chosen", 0, ""), new("lb2", "ruled-out", 0, ExclusionReason.Condition) { Condition = "up" }];
+        var unheard = recovered.With("lb1", report => report with { Placement = [new() { Group = "vip", Candidates = candidates }] });
+
+        var plan = Plan(OperationKind.InService, "lb2", unheard);
+        Assert.Equal("lb2 has not confirmed it yet", plan.WaitsFor(unheard)?.ToString());
+        Assert.Null(plan.WaitsFor(WithSuccessor(recovered, "possible")));
+    }
+
     [Theory]
     [InlineData(CheckState.Up, 0, 2, true)]
     [InlineData(CheckState.Up, 2, 2, false)]
