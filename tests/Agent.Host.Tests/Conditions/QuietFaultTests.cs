@@ -93,6 +93,7 @@ public sealed class QuietFaultTests : IDisposable
         AwaitOwner();
         for (var pause = 0; pause < 3; pause++)
             PauseNetwork();
+        AwaitEndOfRecovery();
 
         // The standby b learns of the pauses only from the node that has reported them.
         for (var flap = 0; flap < 3; flap++)
@@ -119,6 +120,13 @@ public sealed class QuietFaultTests : IDisposable
         cables.ForEach(cable => _hosts.Network.Plug(cable.Host, cable.Card));
         _hosts.Until(() => ReportedPauses() > reported, "the pause is not reported");
         AwaitOwner();
+    }
+
+    /// <summary>Each node counts the seconds after its own return to the pause, and excuses what fails in them.</summary>
+    private void AwaitEndOfRecovery()
+    {
+        var lastReturn = _hosts.Network.Hosts.SelectMany(host => _hosts.Events(host, EventKind.NodeUp)).Max(one => one.At);
+        _hosts.Until(() => DateTimeOffset.UtcNow - lastReturn > TimeSpan.FromSeconds(8), "the recovery does not end");
     }
 
     private int ReportedPauses() => _hosts.Network.Hosts.Sum(host => _hosts.Events(host, EventKind.NetworkPaused).Count);
