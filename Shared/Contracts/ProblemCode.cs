@@ -32,7 +32,10 @@ public static class ProblemCode
     /// <manual severity="warning" subject="cluster" details="tutorial.md#3-install-the-agents"/>
     public const string WaitingForAgents = "waiting-for-agents";
 
-    /// <summary>The agents change nothing until you <see href="guides/migration.md">take over</see>.</summary>
+    /// <summary>
+    /// The agents change nothing until you <see href="guides/migration.md">take over</see>. It is only info while a
+    /// <see href="guides/watch.md">watched</see> cluster is complete and each VIP has one owner.
+    /// </summary>
     /// <manual severity="warning" subject="cluster"/>
     public const string Observing = "observing";
 

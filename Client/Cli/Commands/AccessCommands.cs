@@ -5,8 +5,8 @@ using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
@@ -87,7 +87,8 @@ internal static class AccessCommands
             var path = await session.ClusterAsync();
             var before = CliJson.Read<ClusterStatus>(await session.Portal.GetAsync(path + "/status"));
             await SendDeleteAsync(session, $"{path}/agents/{PortalRequest.Segment(name)}");
-            if (before.Nodes.Any(one => one.Report?.IsKeyless() == true))
+            var reports = ClusterView.Of(before).Reports;
+            if (reports.Count > 0 && reports.All(report => report.IsKeyless()))
             {
                 Terminal.Note($"The cluster is only watched, so {name} has no key and no secret. You can uninstall its agent.");
                 return;
