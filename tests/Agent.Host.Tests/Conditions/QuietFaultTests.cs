@@ -125,8 +125,9 @@ public sealed class QuietFaultTests : IDisposable
     /// <summary>Each node counts the seconds after its own return to the pause, and excuses what fails in them.</summary>
     private void AwaitEndOfRecovery()
     {
-        var lastReturn = _hosts.Network.Hosts.SelectMany(host => _hosts.Events(host, EventKind.NodeUp)).Max(one => one.At);
-        _hosts.Until(() => DateTimeOffset.UtcNow - lastReturn > TimeSpan.FromSeconds(8), "the recovery does not end");
+        _hosts.Until(() => _hosts.Network.Hosts.All(host => Report(host).Peers.All(peer => peer.Up)), "a node has not returned");
+        var allBackAt = DateTimeOffset.UtcNow;
+        _hosts.Until(() => DateTimeOffset.UtcNow - allBackAt > TimeSpan.FromSeconds(8), "the recovery does not end");
     }
 
     private int ReportedPauses() => _hosts.Network.Hosts.Sum(host => _hosts.Events(host, EventKind.NetworkPaused).Count);
