@@ -77,7 +77,9 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
         {
             var head = newest();
             var revision = head.RevisionFor(agent.Node);
-            (_revision, _onTrial, _keys) = (Math.Max(revision.Number, hello.RevisionNumber), revision.OnTrial, head.KeysForAgents);
+            _revision = Math.Max(revision.Number, hello.RevisionNumber);
+            _onTrial = revision.OnTrial;
+            _keys = head.KeysForAgents;
             _isWatcher = head.IsWatched;
             return head;
         }
@@ -106,7 +108,8 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
             var keys = head.KeysForAgents;
             var isNewRing = keys.Generation > _keys.Generation;
             var becomesMember = _isWatcher && !head.IsWatched;
-            var isNew = becomesMember || revision.Number > _revision || (revision.Number == _revision && _onTrial && !revision.OnTrial);
+            var endsTrial = revision.Number == _revision && _onTrial && !revision.OnTrial;
+            var isNew = becomesMember || revision.Number > _revision || endsTrial;
             tell(isNew ? revision : null, isNewRing ? keys : null);
             _isWatcher = head.IsWatched;
             if (isNewRing)

@@ -63,8 +63,12 @@ public static class ClusterMetrics
             : []);
 
     /// <summary>Unknown while the portal hears no node.</summary>
-    private static double? IsUp(ScrapedCluster cluster, NodeStatus node) =>
-        cluster.View.Reports.Count == 0 ? null : cluster.View.IsUp(node.Name) ? 1 : 0;
+    private static double? IsUp(ScrapedCluster cluster, NodeStatus node)
+    {
+        if (cluster.View.Reports.Count == 0)
+            return null;
+        return cluster.View.IsUp(node.Name) ? 1 : 0;
+    }
 
     private static IEnumerable<Sample> Buckets(NodeStatus node)
     {

@@ -89,7 +89,8 @@ internal sealed class Observer(
     public bool Holds(ClusterTopology topology, bool succeeds)
     {
         var released = Released;
-        var isNew = !released && !_decided.Task.IsCompleted && !succeeds && File.Load().Record is null && !parts.State.HasBeenOnline();
+        var isUndecided = !released && !_decided.Task.IsCompleted && !succeeds;
+        var isNew = isUndecided && File.Load().Record is null && !parts.State.HasBeenOnline();
         if (isNew || (IsWatcher && !Observing))
             Decide(topology);
         _decided.TrySetResult();
