@@ -17,7 +17,7 @@ public static partial class Yaml
     /// <inheritdoc cref="ToJson" path="/exception"/>
     public static string ToJsonOnSameLines(string yaml) => new YamlAsJson(keepLines: true).Write(YamlSpelling.Normalize(Read(yaml)));
 
-    private static YamlValue Read(string yaml)
+    internal static YamlValue Read(string yaml)
     {
         var reader = new YamlReader(yaml.TrimStart('\uFEFF'));
         try

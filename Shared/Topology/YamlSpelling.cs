@@ -31,12 +31,17 @@ internal sealed class YamlSpelling
         root with { Members = [.. root.Members.Where(member => !member.Key.Text.StartsWith(Extension, StringComparison.Ordinal))] },
         CanonicalJson.Model);
 
+    /// <summary>For a document that has no anchors to hold, so that a key with <see cref="Extension"/> is a mistake.</summary>
+    public static YamlValue AsTopology(YamlValue document) => new YamlSpelling().Value(document, typeof(ClusterTopology));
+
     private static JsonTypeInfo Model(Type type) => CanonicalJson.Model.Options.GetTypeInfo(type);
 
     private YamlValue Value(YamlValue value, Type type, IEnumerable<string>? choices = null) => (value, Model(type)) switch
     {
         (YamlScalar scalar, { Kind: JsonTypeInfoKind.None }) when Yaml.Scalar(scalar.Text, scalar.Style) is not null =>
             Scalar(scalar, Nullable.GetUnderlyingType(type) ?? type, choices ?? []),
+        (YamlScalar mode, var model) when type == typeof(Failback) && IsFailbackMode(mode.Text) =>
+            Fields(new YamlMapping(mode.At, [(new(mode.At, "mode"), mode)], IsBlock: false), model),
         (YamlSequence list, { Kind: JsonTypeInfoKind.Enumerable, ElementType: { } entry }) =>
             list with { Items = [.. list.Items.Select(item => Value(item, entry, choices))] },
         (YamlMapping pairs, { Kind: JsonTypeInfoKind.Dictionary, ElementType: { } entry }) =>
@@ -103,6 +108,8 @@ internal sealed class YamlSpelling
 
     private static YamlMapping With(YamlMapping fields, string name, YamlValue value) =>
         fields with { Members = [.. fields.Members.Select(member => member.Key.Text == name ? (member.Key, value) : member)] };
+
+    private static bool IsFailbackMode(string text) => Truth(text) is not null || Same("after", text);
 
     private static bool? Truth(string text) => text.ToUpperInvariant() switch
     {

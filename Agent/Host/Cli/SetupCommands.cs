@@ -8,8 +8,10 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -28,14 +30,16 @@ internal sealed class SetupCommands
         var vip = new Option<string[]>("--vip") { Description = "A VIP, such as 192.0.2.100/24. Can be repeated." };
         var peer = new Option<string[]>("--peer")
         {
-            Description = "Another node, such as lb2=192.0.2.12. Can be repeated.",
+            Description = "Another node, such as lb2=192.0.2.12, or a name that resolves. Can be repeated.",
             HelpName = "name=address",
         };
         var check = new Option<string?>("--check")
         {
-            Description = "A URL that must answer on the VIP's node, such as http://127.0.0.1/health or dns://127.0.0.1/example.net.",
+            Description = "A URL that must answer on the VIP's node, such as http://127.0.0.1/health or dns://127.0.0.1/example.net. "
+                + "With --port, it is the check of the real servers, such as /health.",
             HelpName = "url",
         };
+        var service = new ServiceOptions();
         var name = new Option<string?>("--name") { Description = "The cluster's name. Default: this node's." };
         var file = new Option<string?>("--file", "-f") { Description = "A topology in YAML or JSON, instead of the other flags." };
         var import = new Option<string[]>("--import")
@@ -46,21 +50,25 @@ internal sealed class SetupCommands
         var answer = new Option<string[]>("--answer") { Description = "A value that the import lacks.", HelpName = "key=value" };
         var command = new Command("init", "Create a cluster that needs no portal, and start its first node here.")
         {
-            vip, peer, check, name, file, import, answer, Flags.Allow, Flags.Yes, _node, _replace, _directory,
+            vip, peer, check, service.Port, service.Servers, service.Forwarding, service.Scheduler,
+            name, file, import, answer, Flags.Allow, Flags.Yes, _node, _replace, _directory,
         };
         command.SetAction(async (parsed, cancel) =>
         {
             var (state, node) = (Unused(parsed), parsed.GetValue(_node) ?? Environment.MachineName);
             var first = new FirstTopology(parsed.GetValue(name) ?? node, node, parsed.GetValue(peer) ?? [], Console.Out);
+            var isBalancer = Has(service.Port, service.Servers, service.Forwarding, service.Scheduler);
+            if (isBalancer && !(Has(vip) && Has(service.Port) && Has(service.Servers)))
+                throw new AgentException("A load balancer needs --vip, --port and --server.", ExitCodes.Usage);
             var written = parsed.GetValue(file) is { } path && !Has(vip, peer, check, name, import, answer)
                 ? new TopologyFile(path, TopologyInput.ReadText(path)) : null;
             var topology = TopologyInput.Validate(
                 written is not null ? TopologyInput.Read(written).Written
-                : Has(vip) && !Has(file, import, answer) ? first.OfFlags(parsed.GetValue(vip)!, parsed.GetValue(check))
+                : Has(vip) && !Has(file, import, answer) ? OfFlags()
                 : Has(import) && !Has(file, vip, check) ? first.OfImport(
                     CheckConfigCommand.Files(parsed.GetValue(import)!), CheckConfigCommand.Answers(parsed.GetValue(answer) ?? []),
                     isObserving: Predecessor.Find().Exists(found => found.Program == PredecessorProcess.Keepalived))
-                : throw new AgentException("Give --vip and --peer, or --import and --peer, or only -f FILE.", ExitCodes.Usage),
+                : throw new AgentException("Give --vip, or --import and --peer, or only -f FILE.", ExitCodes.Usage),
                 written, first.Said, Console.Out);
             node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
             if (!Has(import))
@@ -68,9 +76,17 @@ internal sealed class SetupCommands
             WarnOfSplitBrain(topology);
             Start(state, JoinSecret.ForNew(topology), node);
             FirstAnswer.Await(state.Path, Console.Out);
-            Console.WriteLine($"Copy {state.Standalone.SecretFile} to each other node, and run there: clusterportal-agent join < FILE");
-            Console.WriteLine("That file gives root on every node, so delete the copy afterwards.");
+            PrintHowToJoin(state, topology, node);
             return ExitCodes.Ok;
+
+            ClusterTopology OfFlags()
+            {
+                if (!isBalancer)
+                    return first.OfFlags(parsed.GetValue(vip)!, parsed.GetValue(check));
+                var draft = Draft.Of(first.OfFlags(parsed.GetValue(vip)!, check: null));
+                service.AddTo(draft, parsed, new() { Address = draft.Vips().First().Text("address"), Check = parsed.GetValue(check) });
+                return TopologyInput.ReadEdited(draft.Document.ToJsonString());
+            }
 
             bool Has(params Option[] options) => options.Any(option => parsed.GetResult(option) is { Implicit: false });
         });
@@ -80,21 +96,51 @@ internal sealed class SetupCommands
     public Command Join()
     {
         var witness = new Option<bool>("--witness") { Description = "Add this host as the third vote of a pair. It runs nothing." };
+        var add = new Option<bool>("--add") { Description = "Add this host as a node, unless the cluster has it already." };
         var command = new Command("join", "Join a cluster that init has created. Reads the join secret from standard input.")
         {
-            witness, _node, _replace, _directory,
+            add, witness, _node, _replace, _directory,
         };
         command.SetAction(parsed =>
         {
+            if (parsed.GetValue(add) && parsed.GetValue(witness))
+                throw new AgentException("Give either --add or --witness.", ExitCodes.Usage);
+            var role = parsed.GetValue(witness) ? JoinAs.Witness : parsed.GetValue(add) ? JoinAs.NewNode : JoinAs.Declared;
             var state = Unused(parsed);
             if (!Console.IsInputRedirected)
                 throw new AgentException(JoinSecretText.Usage, ExitCodes.Usage);
             var secret = JoinSecret.Parse(TopologyInput.ReadText("-"));
-            var (current, node, standby) = Joining.Run(secret, parsed.GetValue(_node), parsed.GetValue(witness), Console.Out);
+            var (current, node, standby) = Joining.Run(secret, parsed.GetValue(_node), role, Console.Out);
+            if (role == JoinAs.NewNode)
+                WarnOfSplitBrain(current.Topology);
             Start(state, current, node, standby);
             return ExitCodes.Ok;
         });
         return command;
+    }
+
+    private static void PrintHowToJoin(StateDirectory state, ClusterTopology topology, string node)
+    {
+        var secret = state.Standalone.SecretFile;
+        Console.WriteLine(topology.Nodes.Count == 1
+            ? $"To add a node, copy {secret} to it, and run there: clusterportal-agent join --add < FILE"
+            : $"Copy {secret} to each other node, and run there: clusterportal-agent join < FILE");
+        Console.WriteLine("That file gives root on every node, so delete the copy afterwards.");
+        if (JoinsBeforeQuorum(topology, node) is > 0 and var count)
+            Console.WriteLine($"Nothing starts until {count} of the other nodes {(count == 1 ? "has" : "have")} joined, for a majority.");
+    }
+
+    /// <summary>The fewest voters that give this node a majority; 0 if the policy lets it start alone.</summary>
+    private static int JoinsBeforeQuorum(ClusterTopology topology, string node)
+    {
+        if (topology.Quorum is not { Policy: QuorumPolicy.Majority or QuorumPolicy.Witness, NoQuorum: not NoQuorumPolicy.Ignore })
+            return 0;
+        var lacking = (topology.Nodes.Sum(one => one.Votes) / 2) + 1 - topology.Nodes.First(one => one.Name == node).Votes;
+        var others = topology.Nodes.Where(one => one.Name != node).Select(one => one.Votes).OrderDescending().ToList();
+        var count = 0;
+        while (lacking > 0)
+            lacking -= others[count++];
+        return count;
     }
 
     private static void WarnOfCapabilities(ClusterTopology topology, string node)

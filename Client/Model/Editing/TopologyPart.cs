@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Model.Services;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Editing;
@@ -41,11 +42,10 @@ public sealed record TopologyPart(string List, string Name, TopologyPart? Owner 
     public void RemoveFrom(JsonObject document)
     {
         var part = In(document);
-        part.Parent!.AsArray().Remove(part);
-        if (List != "nodes")
-            return;
-        var rest = CanonicalJson.Read(document.ToJsonString());
-        DocumentMerge.Into(document, DocumentEditor.Of(rest), DocumentEditor.Of(NodeMentions.Without(rest, Name)));
+        if (List == "nodes")
+            NodeEdits.Remove(document, part);
+        else
+            part.Parent!.AsArray().Remove(part);
     }
 
     private JsonObject? Find(JsonObject document)

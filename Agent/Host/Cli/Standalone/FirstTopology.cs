@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Topology;
@@ -9,7 +10,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Cli.Standalone;
 
 /// <summary>The topology that init makes of its flags, or of a predecessor's files.</summary>
-/// <param name="peers">Each as NAME=ADDRESS.</param>
+/// <param name="peers">Each as NAME=ADDRESS, or as a name that resolves.</param>
 internal sealed class FirstTopology(string name, string node, IReadOnlyList<string> peers, TextWriter output)
 {
     private const string PathName = "lan";
@@ -18,38 +19,21 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
     public IReadOnlyList<string> Said { get; private set; } = [];
 
     /// <value>This host first.</value>
-    private List<(string Name, IPAddress Address)> Hosts => field ??= peers.Select(Peer).ToList() is [var first, ..] others
-        ? [(node, ThisHost.AddressTowards(first.Address)), .. others]
-        : throw Usage("Name the other node, as in --peer lb2=192.0.2.12.");
+    private List<(string Name, IPAddress Address)> Hosts { get; set; } = [];
 
-    public ClusterTopology OfFlags(IReadOnlyList<string> vips, string? check) => new()
+    public ClusterTopology OfFlags(IReadOnlyList<string> vips, string? check)
     {
-        Name = name,
-        Quorum = Hosts.Count == 2 ? new() { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } : new(),
-        Paths = [new() { Name = PathName, Kind = PathKind.Unicast }],
-        Nodes = [.. Hosts.Select(host => new Node
-        {
-            Name = host.Name,
-            Priority = host.Name == node ? 110 : 100,
-            Roles = [NodeRole.Director],
-            Addresses = [new(PathName, host.Address.ToString())],
-        })],
-        Groups =
-        [
-            new()
-            {
-                Name = "vip",
-                Resources = [.. vips.Select(Vip)],
-                Conditions = check is null ? null : Conditions(check),
-                MoveWhenNotServed = true,
-            },
-        ],
-    };
+        var resources = vips.Select(Vip).ToList();
+        var firstVip = IPAddress.Parse(resources[0].Address);
+        Hosts = peers.Count > 0 ? WithPeers() : [(node, ThisHost.AddressBeside(firstVip))];
+        return Cluster(resources, check);
+    }
 
     /// <summary>The files are this host's. What they do not say of it and its peers is answered from the flags.</summary>
     /// <param name="isObserving">A take-over will follow, which reads the peers' files.</param>
     public ClusterTopology OfImport(IReadOnlyList<ImportFile> files, Dictionary<string, string> answers, bool isObserving)
     {
+        Hosts = WithPeers();
         var hosts = new ImportFile("hosts", Encoding.UTF8.GetBytes(string.Concat(Hosts.Select(host => $"{host.Address} {host.Name}\n"))));
         var request = new ImportRequest { Name = name, Files = [.. files, hosts], AcceptSplitRisk = true, Answers = answers };
         var (report, given) = (Importer.Read(request), answers.Keys.ToList());
@@ -88,6 +72,38 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             ["priority", var subject] => InterimPriority(subject, report.Topology, isObserving),
             _ => null,
         };
+    }
+
+    private ClusterTopology Cluster(List<IpResource> vips, string? check) => new()
+    {
+        Name = name,
+        Quorum = Hosts.Count == 2 ? new() { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } : new(),
+        Paths = [new() { Name = PathName, Kind = PathKind.Unicast }],
+        Nodes = [.. Hosts.Select(host => new Node
+        {
+            Name = host.Name,
+            Priority = host.Name == node ? 110 : 100,
+            Roles = [NodeRole.Director],
+            Addresses = [new(PathName, host.Address.ToString())],
+        })],
+        Groups =
+        [
+            new()
+            {
+                Name = "vip",
+                Resources = [.. vips],
+                Conditions = check is null ? null : Conditions(check),
+                MoveWhenNotServed = true,
+            },
+        ],
+    };
+
+    private List<(string Name, IPAddress Address)> WithPeers()
+    {
+        var others = peers.Select(Peer).ToList();
+        if (others.Count == 0)
+            throw Usage("Name the other node, as in --peer lb2=192.0.2.12.");
+        return [(node, ThisHost.AddressTowards(others[0].Address)), .. others];
     }
 
     /// <summary>A weight moves a group only if it exceeds the gap between the priorities, so a guess could turn the check off.</summary>
@@ -133,11 +149,13 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
 
     private static AgentException Usage(string message) => new(message, ExitCodes.Usage);
 
-    private static (string Name, IPAddress Address) Peer(string text) =>
-        text.Split('=') is not [var peer, var written] || Parse(written) is not { } address
-            ? throw Usage($"--peer {text} is not NAME=ADDRESS, as in lb2=192.0.2.12.")
-        : ThisHost.Has(address) ? throw Usage($"--peer {text} is this host's own address. Give that of the other node.")
-        : (peer, address);
+    private static (string Name, IPAddress Address) Peer(string text)
+    {
+        var peer = NamedHost.Read(text);
+        if (ThisHost.Has(peer.Address))
+            throw Usage($"--peer {text} is this host's own address. Give that of the other node.");
+        return (peer.Name, peer.Address);
+    }
 
     private List<NodeCondition> Conditions(string url)
     {

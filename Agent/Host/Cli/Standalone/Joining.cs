@@ -4,12 +4,14 @@ using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Linux.Time;
+using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli.Standalone;
 
-/// <summary>Proves a join secret against the running members, and gets their newest revision. A witness also adds itself.</summary>
+/// <summary>Proves a join secret against the running members, and gets their newest revision. A new host can also add itself.</summary>
 internal static class Joining
 {
     /// <summary>A member may still be starting, or be very busy.</summary>
@@ -17,7 +19,7 @@ internal static class Joining
 
     /// <param name="named">What --node says, if anything.</param>
     /// <returns>Standby: this host would take observing members for dead, and start what their predecessor runs.</returns>
-    public static (JoinSecret Current, string Node, bool Standby) Run(JoinSecret secret, string? named, bool asWitness, TextWriter output)
+    public static (JoinSecret Current, string Node, bool Standby) Run(JoinSecret secret, string? named, JoinAs role, TextWriter output)
     {
         using var relay = new DirectRelay(secret.Revision.ClusterId, secret.Keys, secret.Topology);
         var node = ThisHost.NodeIn(secret.Topology, named);
@@ -41,19 +43,24 @@ internal static class Joining
         {
             var standby = predecessors is [] && topology.Quorum.Witness != member
                 && present.Exists(other => other.Report.CutOver is { Observing: true });
-            return !asWitness || topology.Quorum.Witness == member ? (secret, member, standby)
+            return role != JoinAs.Witness || topology.Quorum.Witness == member ? (secret, member, standby)
                 : throw new AgentException($"This host is {member}, which is no witness. Run join without --witness.");
         }
 
-        if (!asWitness)
-            throw ThisHost.NotIn(topology, "Add it with apply first, or give --witness.");
-        var witness = named ?? Environment.MachineName;
+        if (role == JoinAs.Declared)
+            throw ThisHost.NotIn(topology, "Give --add to add it as a node, or --witness for a third vote that runs nothing.");
+        if (role == JoinAs.NewNode && present.Exists(other => other.Report.CutOver is { Observing: true }))
+            throw new AgentException("Nothing was changed, because the cluster only observes. Add this host after the take-over.");
+        var name = named ?? Environment.MachineName;
+        if (topology.Nodes.Any(other => other.Name == name))
+            throw ThisHost.NotIn(topology, $"The name {name} is taken. Correct that node's address, or give another name with --node.");
+        var draft = role == JoinAs.Witness ? WithWitness(topology, name) : WithNode(topology, name);
         var change = new MemberChange(secret, relay.Members, output)
         {
             Approval = new(Allowance.None, yes: true, TimeProvider.System, CancellationToken.None),
         };
-        var (_, revision) = change.ApplyAsync(WithWitness(topology, witness), CancellationToken.None).GetAwaiter().GetResult();
-        return (secret.With(revision), witness, false);
+        var (_, revision) = change.ApplyAsync(draft, CancellationToken.None).GetAwaiter().GetResult();
+        return (secret.With(revision), name, false);
     }
 
     public static string Ports(ClusterTopology topology) =>
@@ -75,7 +82,7 @@ internal static class Joining
     }
 
     private static AgentException Unanswered(ClusterTopology topology, List<string> asked, bool hasUnicast) => !hasUnicast
-        ? ThisHost.NotIn(topology, "Give --node. Without a unicast path, add a new node with apply, and copy the secret afterwards.")
+        ? ThisHost.NotIn(topology, "Give --node. Without a unicast path, use \"add node\" for a new node, and copy the secret afterwards.")
         : new($"Nothing was changed, because there is no answer from {string.Join(", ", asked)}. Check that the agent runs there, that "
             + $"the firewall admits UDP port {Ports(topology)}, and that the secret is not from another cluster or an earlier init.");
 
@@ -84,13 +91,28 @@ internal static class Joining
         if (topology.Quorum.Witness is { } present)
             throw new AgentException($"{present} is the witness. To replace it, apply this host's name and address in its place first.");
         if (topology.Nodes.Sum(node => node.Votes) % 2 == 1)
-            throw new AgentException("The cluster has an odd number of votes, so it needs no witness. Add other nodes with apply.");
-        var addresses = topology.Nodes.SelectMany(node => node.Addresses).DistinctBy(peer => peer.Path, StringComparer.Ordinal)
-            .Select(peer => peer with { Address = ThisHost.AddressTowards(IPAddress.Parse(peer.Address)).ToString() });
+            throw new AgentException("The cluster has an odd number of votes, so it needs no witness. Give --add for another node.");
         return topology with
         {
             Quorum = new() { Policy = QuorumPolicy.Witness, Witness = name, NoQuorum = topology.Quorum.NoQuorum },
-            Nodes = [.. topology.Nodes, new Node { Name = name, Priority = 1, Addresses = [.. addresses] }],
+            Nodes = [.. topology.Nodes, new Node { Name = name, Priority = 1, Addresses = OwnAddresses(topology) }],
         };
     }
+
+    /// <summary>A second node makes the pair that init --peer makes. Where two copies could harm data, the majority stays.</summary>
+    private static ClusterTopology WithNode(ClusterTopology topology, string name)
+    {
+        var draft = Draft.Of(topology);
+        var isHarmless = topology.Groups.SelectMany(group => group.Resources).All(resource => resource.EndsWithLease);
+        NodeVerbs.Add(draft, name, OwnAddresses(topology));
+        if (isHarmless && topology.Quorum.Policy == QuorumPolicy.Majority && NodeEdits.Voters(draft.Document) == 2)
+            NodeVerbs.AcceptSplitRisk(draft);
+        return draft.Topology();
+    }
+
+    private static List<NodeAddress> OwnAddresses(ClusterTopology topology) =>
+    [
+        .. topology.Nodes.SelectMany(node => node.Addresses).DistinctBy(peer => peer.Path, StringComparer.Ordinal)
+            .Select(peer => peer with { Address = ThisHost.AddressTowards(IPAddress.Parse(peer.Address)).ToString() }),
+    ];
 }

@@ -28,6 +28,12 @@ internal static class ThisHost
     public static string? InterfaceFor(IPAddress address) => Addresses().Where(own => own.Network.Contains(address))
         .OrderByDescending(own => own.Network.PrefixLength).Select(own => own.Interface).FirstOrDefault();
 
+    /// <summary>This host's own address in the network of a VIP. Peers that join later reach it there.</summary>
+    public static IPAddress AddressBeside(IPAddress vip) => Addresses()
+        .Where(own => own.Network.Contains(vip) && !own.Address.Equals(vip))
+        .OrderByDescending(own => own.Network.PrefixLength).Select(own => own.Address).FirstOrDefault()
+        ?? throw new AgentException($"{vip} is this host's only address in its network. Give --vip an address that no host has.");
+
     public static bool Has(IPAddress address) => Addresses().Any(own => own.Address.Equals(address));
 
     /// <summary>This host's node: by an address of its own, or by name if the topology gives the node no address. Null: none.</summary>

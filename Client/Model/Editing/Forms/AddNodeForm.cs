@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -18,18 +19,7 @@ public sealed class AddNodeForm(IStringLocalizer words, ClusterTopology topology
 
     public override IEnumerable<Question> Questions() => base.Questions().Prepend(Ask("name", "Ask_HostName") with { IsRequired = true });
 
-    /// <summary>A third voter turns the policy two-node into majority.</summary>
-    public override JsonObject ApplyTo(JsonObject document)
-    {
-        var quorum = document["quorum"]!.AsObject();
-        if (quorum.Text("policy") == "two-node" && Text("votes") != "0")
-        {
-            quorum["policy"] = "majority";
-            quorum["acceptSplitRisk"] = false;
-        }
-
-        return document.AddCopy("nodes", Entry);
-    }
+    public override JsonObject ApplyTo(JsonObject document) => NodeEdits.Add(document, Entry);
 
     /// <summary>Has the role that a new node of this cluster most likely has.</summary>
     private static JsonObject Blank(ClusterTopology cluster)

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -36,17 +37,9 @@ public sealed class AddResourceForm(IStringLocalizer words, ClusterTopology topo
         var position = owner["resources"]!.AsArray().Count;
         if (_before.Length > 0)
             position = TopologyPart.Resource(group, _before).In(document).GetElementIndex();
-        var resource = NewResource.Insert(owner, position, Entry, UsualName());
+        var resource = ResourceEdits.Insert(owner, position, Entry);
         _name = resource.Text("name");
         return resource;
-    }
-
-    private string UsualName()
-    {
-        var subject = Entry["unit"] ?? Entry["script"] ?? Entry["type"] ?? Entry["config"] ?? Entry["directory"];
-        var file = Path.GetFileNameWithoutExtension(subject?.ToString() ?? "");
-        var name = string.Concat(file.TakeWhile(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-'));
-        return name.Length > 0 ? name : Kind;
     }
 
     private Question AskOrder()

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -8,7 +9,7 @@ namespace ClusterPortal.Client.Model.Editing.Forms;
 
 /// <summary>Adds real servers to a service. They start with the forwarding, port and weight of its last server.</summary>
 public sealed class AddServersForm(IStringLocalizer words, ClusterTopology topology, TopologyPart service)
-    : ChangeForm(words, Defaults(service.In(topology))), IPicksServers
+    : ChangeForm(words, ServerEdits.Defaults(service.In(topology))), IPicksServers
 {
     public ServerPicks Servers { get; } =
         new(words, topology, [.. topology.VirtualServices.Where(one => one.Name == service.Name).SelectMany(one => one.RealServers)]);
@@ -39,21 +40,12 @@ public sealed class AddServersForm(IStringLocalizer words, ClusterTopology topol
     public override JsonObject ApplyTo(JsonObject document)
     {
         var shared = Entry.DeepClone().AsObject();
-        Forwarding.Change(shared, Text("forwarding"));
+        ServerEdits.SetForwarding(shared, Text("forwarding"));
         if (!IsNat && HasChanged("forwarding"))
             shared.Remove("port");
 
         var added = Servers.AddTo(service.In(document), shared);
-        ServerPicks.GiveRoles(document, added);
+        ServerEdits.GiveRoles(document, added);
         return added.LastOrDefault(document);
-    }
-
-    private static JsonObject Defaults(JsonObject owner)
-    {
-        var last = owner.All("realServers").LastOrDefault()?.DeepClone().AsObject() ?? new JsonObject { ["forwarding"] = "gate" };
-        foreach (var own in (string[])["name", "address", "check", "drain"])
-            last.Remove(own);
-        last["weight"] = Math.Max(1, AnswerText.Number(last["weight"]) ?? 1);
-        return last;
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -59,12 +60,11 @@ public sealed class AddServiceForm : ServiceForm, IPicksServers
 
     public override JsonObject ApplyTo(JsonObject document)
     {
-        var service = document.AddCopy("virtualServices", Entry);
-        service["name"] ??= document.All("virtualServices").FreeName(SuggestedName());
+        var service = ServiceEdits.Add(document, Entry);
         _name = service.Text("name");
         var added = Servers.AddTo(service, new JsonObject { ["forwarding"] = UsualForwarding.Length > 0 ? UsualForwarding : "gate" });
         Align(service);
-        ServerPicks.GiveRoles(document, added);
+        ServerEdits.GiveRoles(document, added);
         ServiceHolder.Assign(document, service, Opened.Text("name"));
         return service;
     }
@@ -75,14 +75,4 @@ public sealed class AddServiceForm : ServiceForm, IPicksServers
             return question;
         return question with { IsRequired = true, IsFolded = false, Hint = L.Say("Duplicate_Secret") };
     }
-
-    private string SuggestedName() => (Text("protocol"), Text("port")) switch
-    {
-        _ when Entry["fwmark"] is { } mark => $"mark-{mark}",
-        (_, "") => "service",
-        ("tcp", "80") => "http",
-        ("tcp", "443") => "https",
-        (_, "53") => "dns",
-        var (protocol, port) => $"{protocol}-{port}",
-    };
 }

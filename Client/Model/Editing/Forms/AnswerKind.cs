@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Editing;
+
 namespace ClusterPortal.Client.Model.Editing.Forms;
 
 public enum AnswerKind

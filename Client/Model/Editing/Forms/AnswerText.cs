@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using ClusterPortal.Shared.Editing;
 
 namespace ClusterPortal.Client.Model.Editing.Forms;
 

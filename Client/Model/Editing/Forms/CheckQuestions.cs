@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Editing.Forms;

@@ -1,5 +1,5 @@
-using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Editing.Forms;
@@ -9,15 +9,10 @@ internal static class Forwarding
 {
     public static Question Ask(ChangeForm form) => form.Ask("forwarding", "Ask_Forwarding") with
     {
-        Choices = [.. Enum.GetValues<ForwardingMethod>().Select(method => new Choice(WordOf(method), form.L.Say($"Forwarding_{method}")))],
+        Choices =
+        [
+            .. Enum.GetValues<ForwardingMethod>()
+                .Select(method => new Choice(ServiceEdits.WordOf(method), form.L.Say($"Forwarding_{method}"))),
+        ],
     };
-
-    public static string WordOf(ForwardingMethod method) => method.ToString().ToLowerInvariant();
-
-    public static void Change(JsonObject server, string method)
-    {
-        server["forwarding"] = method;
-        if (method != "ipip")
-            server.Remove("tunnel");
-    }
 }

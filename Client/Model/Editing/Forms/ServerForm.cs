@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -26,7 +27,7 @@ public sealed class ServerForm(IStringLocalizer words, ClusterTopology topology,
     {
         var server = MergeInto(part.In(document));
         if (HasChanged("forwarding"))
-            Forwarding.Change(server, Text("forwarding"));
+            ServerEdits.SetForwarding(server, Text("forwarding"));
         return server;
     }
 

@@ -1,7 +1,7 @@
-using System.Net;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Model.Services;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
 
@@ -14,7 +14,7 @@ public sealed class ServerPicks
     private static readonly char[] Separators = [' ', '\t', '\r', '\n', ',', ';', '，', '；', '、'];
 
     private readonly IStringLocalizer _words;
-    private readonly List<RealServer> _known;
+    private readonly ServerEdits _edits;
     private readonly IReadOnlyList<RealServer> _present;
     private readonly List<JsonObject> _picked = [];
     private string _unread = "";
@@ -25,7 +25,7 @@ public sealed class ServerPicks
     {
         _words = words;
         _present = present;
-        _known = KnownIn(topology);
+        _edits = new ServerEdits(topology);
     }
 
     public IReadOnlyList<JsonObject> Picked => _picked;
@@ -34,14 +34,14 @@ public sealed class ServerPicks
     public IEnumerable<Choice> Offered()
     {
         var taken = _picked.Select(server => server.Text("address")).Concat(_present.Select(server => server.Address));
-        return _known.ExceptBy(taken, server => server.Address, StringComparer.Ordinal)
+        return _edits.Known.ExceptBy(taken, server => server.Address, StringComparer.Ordinal)
             .Select(server => new Choice(server.Address, server.Name ?? server.Address));
     }
 
     public string LabelOf(JsonObject server)
     {
         var address = server.Text("address");
-        var name = server["name"]?.ToString() ?? _known.Find(known => known.Address == address)?.Name ?? address;
+        var name = server["name"]?.ToString() ?? _edits.Known.Find(known => known.Address == address)?.Name ?? address;
         var hasOwnPort = server.Text("port") is not ("" or "0") && server.Text("forwarding") is "" or "masq";
         return hasOwnPort ? ServiceRows.Endpoint(name, (int)server["port"]!) : name;
     }
@@ -51,35 +51,13 @@ public sealed class ServerPicks
     /// <summary>False if the word is neither a known name nor an address with an optional port.</summary>
     public bool Pick(string word)
     {
-        var text = _known.Find(known => known.Name == word)?.Address ?? word;
-        if (!IPEndPoint.TryParse(text, out var endpoint) || !IsWrittenOut(text, endpoint.Address))
+        if (_edits.Read(word) is not { } server)
             return false;
-
-        var address = endpoint.Address.ToString();
-        if (_picked.Exists(other => other.Text("address") == address && ((int?)other["port"] ?? 0) == endpoint.Port))
-            return true;
-        var server = new JsonObject { ["address"] = address };
-        if (endpoint.Port > 0)
-            server["port"] = endpoint.Port;
-        _picked.Add(server);
+        if (!_picked.Exists(other => other.Text("address") == server.Text("address") && PortOf(other) == PortOf(server)))
+            _picked.Add(server);
         return true;
-    }
 
-    /// <summary>
-    /// A node that becomes a real server for the first time gets that role, so that its agent sets up the VIP. With NAT the role
-    /// would replace the node's default route, which is left for the user to decide.
-    /// </summary>
-    internal static void GiveRoles(JsonObject document, List<JsonObject> added)
-    {
-        var others = document.All("virtualServices").SelectMany(service => service.All("realServers")).Except(added);
-        var addresses = added.Where(server => server.Text("forwarding") != "masq").Select(server => server.Text("address"))
-            .ToHashSet(StringComparer.Ordinal);
-        addresses.ExceptWith(others.Select(server => server.Text("address")));
-        foreach (var node in document.NodesButWitness())
-        {
-            if (node.All("addresses").Any(own => addresses.Contains(own.Text("address"))))
-                node.SetRole("real-server", isHeld: true);
-        }
+        static int PortOf(JsonObject one) => (int?)one["port"] ?? 0;
     }
 
     internal void Start(IEnumerable<JsonObject> servers) => _picked.AddRange(servers.Select(server => server.DeepClone().AsObject()));
@@ -95,36 +73,7 @@ public sealed class ServerPicks
     };
 
     /// <param name="defaults">The values for fields that a picked server does not bring.</param>
-    internal List<JsonObject> AddTo(JsonObject service, JsonObject defaults)
-    {
-        var added = _picked.ConvertAll(server => service.AddCopy("realServers", server));
-        foreach (var server in added)
-        {
-            foreach (var (field, value) in defaults)
-                server[field] ??= value?.DeepClone();
-            if (_known.Find(known => known.Address == server.Text("address"))?.Name is { } name)
-                server["name"] ??= service.All("realServers").FreeName(name);
-        }
-
-        return added;
-    }
-
-    private static List<RealServer> KnownIn(ClusterTopology topology)
-    {
-        var servers = topology.VirtualServices.SelectMany(service => service.RealServers)
-            .DistinctBy(server => server.Address, StringComparer.Ordinal)
-            .Select(server => server with { Name = server.Name ?? NodeAt(server.Address) }).ToList();
-        var nodes = topology.Nodes.Where(node => node.Addresses.Count > 0 && node.Name != topology.Quorum.Witness)
-            .Where(node => !servers.Exists(server => server.Name == node.Name))
-            .Select(node => new RealServer { Name = node.Name, Address = node.Addresses[0].Address });
-        return [.. servers, .. nodes];
-
-        string? NodeAt(string address) => topology.Nodes.FirstOrDefault(node => node.Addresses.Any(own => own.Address == address))?.Name;
-    }
-
-    /// <summary>The parser also takes 192.0.2 and octal numbers, which are typing errors here.</summary>
-    private static bool IsWrittenOut(string text, IPAddress address) =>
-        address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 || text.Split(':')[0] == address.ToString();
+    internal List<JsonObject> AddTo(JsonObject service, JsonObject defaults) => _edits.AddTo(service, _picked, defaults);
 
     /// <summary>What cannot be read stays in the field.</summary>
     private void Paste(string text)

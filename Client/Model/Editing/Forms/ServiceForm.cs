@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Localization;
@@ -77,7 +78,7 @@ public abstract class ServiceForm(IStringLocalizer words, ClusterTopology topolo
     {
         var servers = service.All("realServers").ToList();
         if (_chosenForwarding.Length > 0)
-            servers.ForEach(server => Forwarding.Change(server, _chosenForwarding));
+            servers.ForEach(server => ServerEdits.SetForwarding(server, _chosenForwarding));
 
         if (service["fallback"] is JsonObject fallback)
         {
@@ -96,10 +97,9 @@ public abstract class ServiceForm(IStringLocalizer words, ClusterTopology topolo
     private static string ForwardingOf(JsonObject service, ClusterTopology cluster)
     {
         var methods = service.All("realServers").Select(server => server.Text("forwarding")).Distinct(StringComparer.Ordinal).ToList();
-        var elsewhere = cluster.VirtualServices.SelectMany(other => other.RealServers).Select(server => server.Forwarding);
         return methods switch
         {
-            [] => Forwarding.WordOf(elsewhere.FirstOrDefault()),
+            [] => ServiceEdits.UsualForwarding(cluster),
             [var only] => only,
             _ => "",
         };

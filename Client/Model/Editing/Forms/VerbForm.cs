@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Editing;
 using Microsoft.Extensions.Localization;
 
 namespace ClusterPortal.Client.Model.Editing.Forms;

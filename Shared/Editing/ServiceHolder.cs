@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace ClusterPortal.Client.Model.Editing.Forms;
+namespace ClusterPortal.Shared.Editing;
 
 /// <summary>Puts a service into the IPVS table of the group that has its VIP. A service in no table would never answer.</summary>
 internal static class ServiceHolder

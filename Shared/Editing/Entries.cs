@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 
-namespace ClusterPortal.Client.Model.Editing.Forms;
+namespace ClusterPortal.Shared.Editing;
 
-/// <summary>Steps on the lists of a topology's JSON that several forms share.</summary>
+/// <summary>Steps on the lists of a topology's JSON that several edits share.</summary>
 internal static class Entries
 {
     public static IEnumerable<JsonObject> All(this JsonObject owner, string list) => (owner[list] as JsonArray ?? []).OfType<JsonObject>();
@@ -13,9 +13,19 @@ internal static class Entries
     public static JsonObject AddCopy(this JsonObject owner, string list, JsonObject entry)
     {
         var copy = entry.DeepClone().AsObject();
-        owner[list]!.AsArray().Add((JsonNode)copy);
+        (owner[list] ??= new JsonArray()).AsArray().Add((JsonNode)copy);
         return copy;
     }
+
+    /// <summary>Sets the field, unless there is no value.</summary>
+    public static void Put(this JsonObject entry, string field, JsonNode? value)
+    {
+        if (value is not null)
+            entry[field] = value;
+    }
+
+    /// <summary>Takes the entry out of its list.</summary>
+    public static void Detach(this JsonObject entry) => entry.Parent!.AsArray().Remove(entry);
 
     public static IEnumerable<JsonObject> Resources(this JsonObject document) =>
         document.All("groups").SelectMany(group => group.All("resources"));

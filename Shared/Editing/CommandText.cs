@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace ClusterPortal.Client.Model.Editing.Forms;
+namespace ClusterPortal.Shared.Editing;
 
 /// <summary>A command as people type it: on one line with quotes, or with a line for each argument. Nothing in it is expanded.</summary>
 internal static partial class CommandText
