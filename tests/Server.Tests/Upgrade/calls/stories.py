@@ -66,7 +66,7 @@ def pair(s):
     s.hosts("ab")
     s.agent("a", "status # before init")
     s.agent("a", f"init --vip {VIP}/24 --node a # no peer")
-    run("rm", "-rf", str(s.folder / "a"))  # since 0.7.0, that call creates a cluster
+    run(f"rm -rf {s.folder}/a")  # since 0.7.0, that call creates a cluster
     s.agent("a", f"init --vip {VIP}/24 --peer b=192.0.2.2 --node a")
     s.agent("a", f"init --vip {VIP}/24 --peer b=192.0.2.2 --node a # again")
     s.agent("b", "join # not a secret", text="nonsense")
