@@ -87,6 +87,7 @@ app.MapHub<LiveHub>(LiveHub.Path, o => o.TransportSendTimeout = app.Services.Get
     .WithMetadata(new Streams());
 MonitoringApi.Map(app);
 ApiRoutes.Map(app);
+OwnServiceApi.Map(app);
 InstallRoutes.Map(app);
 app.Lifetime.ApplicationStarted.Register(() => app.Services.GetRequiredService<Startup>().Started(app.Urls));
 return await ListenFailure.ExplainAsync(() => app.RunAsync());

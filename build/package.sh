@@ -14,6 +14,9 @@ source "$packaging/rpm.sh"
 # shellcheck source=build/packaging/collection.sh
 source "$packaging/collection.sh"
 
+# Once the CLI's package is removed, that of the agent or the portal provides the command again.
+# shellcheck disable=SC2016 # for the package's scripts
+relink='for link in /usr/lib/clusterportal/*-link; do [ ! -x "$link" ] || "$link"; done'
 about='ClusterPortal provides high availability and layer 4 load balancing for Linux.'
 declare -A package_of=([agent]=clusterportal-agent [cli]=clusterportal [server]=clusterportal-server)
 declare -A summary_of=([agent]='failover and load balancing agent of ClusterPortal' [cli]='command line client of ClusterPortal'
@@ -92,8 +95,9 @@ package_program() {
   files=("$packages/${name}_${version}_${deb_arch_of[$arch]}.deb" "$packages/$name-$version-1.${machine_of[$arch]}.rpm"
     "$packages/$name-$version-linux-$arch.tar.gz")
   release_program "$program" "$arch"
+  [ "$program" != server ] || release_program cli "$arch"
   fingerprint=$(say "$maintainer"; content_hash "$built.stamp" build/package.sh build/packaging CHANGELOG.md docs examples
-    [ "$program" != server ] || sha256sum "$packages"/clusterportal-agent*)
+    [ "$program" != server ] || sha256sum "$packages"/clusterportal-agent* "$release/cli-$arch.stamp")
   if [ "$(cat "$built.packaged" 2>/dev/null)" = "$fingerprint" ] && ls "${files[@]}" >/dev/null 2>&1; then
     say "$name for $arch is up to date."
     return
@@ -125,7 +129,9 @@ stage() { # tree
   mkdir -p "$doc" "$(dirname "$command")" "$1/usr/share/man/man$section" "$1/usr/share/bash-completion/completions"
   "stage_$program" "$1"
   [ "$program" = cli ] || install -D "$packaging/$program/setup" "$1/usr/lib/clusterportal/$program-setup"
+  [ "$program" = cli ] || install -D "$packaging/link-command" "$1/usr/lib/clusterportal/$program-link"
   mapfile -t elf < <(find "$built" -type f \( -name '*.so' -o -name "$name" -o -name ClusterPortal.Server \))
+  [ "$program" != server ] || elf+=("$release/cli-$arch/clusterportal")
   glibc=$({ needed_glibc "${elf[@]}"; say "$oldest_glibc"; } | sort -V | tail -n 1)
 
   run=("$command")
@@ -141,6 +147,7 @@ stage() { # tree
   stage_manual "$doc"
   # The portal's published list leaves out design-time packages. A native program has only the list that it was compiled from.
   notices "$(compgen -G "$built/*.deps.json" || say "$built.deps.json")" >"$doc/THIRD-PARTY-NOTICES"
+  [ "$program" != server ] || notices "$release/cli-$arch.deps.json" >"$doc/THIRD-PARTY-NOTICES.cli"
   [ "$program" != server ] || for library in "$root"/Client/wwwroot/lib/*; do
     printf '\n\n======== %s, in the dashboard ========\n\n' "${library##*/}"
     cat "$library/LICENSE.txt"
@@ -187,6 +194,7 @@ stage_server() {
   rm -f "$lib"/{createdump,libcoreclrtraceptprovider.so,libmscordaccore.so,libmscordbi.so} # for debuggers and LTTng
   find "$lib" -type f -exec chmod 0644 {} +
   chmod 0755 "$lib/ClusterPortal.Server"
+  install "$release/cli-$arch/clusterportal" "$1/usr/lib/clusterportal/"
   sed "s/@VERSION@/$version/" "$packaging/server/$name" >"$1/usr/sbin/$name"
   chmod 0755 "$1/usr/sbin/$name"
   install -D -m 0644 -t "$1/usr/lib/systemd/system" "$packaging/server/$name.service"

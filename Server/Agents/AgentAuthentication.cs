@@ -17,6 +17,15 @@ public sealed class AgentAuthentication(
 {
     public const string SchemeName = "agent";
 
+    public static Guid IdOf(ClaimsPrincipal agent) => Guid.Parse(agent.FindFirstValue(ClaimTypes.NameIdentifier)!);
+
+    /// <summary>The header tells a node that its key is refused, and not that the portal is too old for the route.</summary>
+    protected override Task HandleChallengeAsync(AuthenticationProperties properties)
+    {
+        Response.Headers.WWWAuthenticate = "Bearer realm=\"agent\"";
+        return base.HandleChallengeAsync(properties);
+    }
+
     protected override Task<AuthenticateResult> HandleAuthenticateAsync()
     {
         var header = Request.Headers.Authorization.ToString();
@@ -40,5 +49,6 @@ public sealed class AgentAuthentication(
     }
 
     private static ClaimsPrincipal PrincipalOf(AgentRecord agent) => new(new ClaimsIdentity(
-        [new(ClaimTypes.NameIdentifier, agent.Id.ToString("D")), new(ClaimTypes.Name, agent.Node), new(ClaimTypes.Role, SchemeName)], SchemeName));
+        [new(ClaimTypes.NameIdentifier, agent.Id.ToString("D")), new(ClaimTypes.Name, "node " + agent.Node),
+            new(ClaimTypes.Role, SchemeName)], SchemeName));
 }

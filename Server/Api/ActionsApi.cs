@@ -105,7 +105,7 @@ public static class ActionsApi
         live.Find(cluster)?.Head is { } head ? TypedResults.Ok(await store.NewestAsync(head.Id, before?.ToUniversalTime(), Math.Clamp(limit, 1, MaxPage), cancellationToken)) : Problems.NoCluster(cluster);
 
     /// <summary>What is under way is shown from memory: the database is a moment behind.</summary>
-    private static async Task<Results<Ok<ClusterOperation>, ProblemHttpResult>> Get(string cluster, Guid operation, LiveClusters live, OperationStore store, CancellationToken cancellationToken)
+    internal static async Task<Results<Ok<ClusterOperation>, ProblemHttpResult>> Get(string cluster, Guid operation, LiveClusters live, OperationStore store, CancellationToken cancellationToken)
     {
         if (live.Find(cluster) is not { } there)
             return Problems.NoCluster(cluster);

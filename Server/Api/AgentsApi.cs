@@ -51,12 +51,13 @@ public static class AgentsApi
         TypedResults.Ok(await tokens.NewestAsync(http.Actor(), http.RequestAborted));
 
     private static async Task<Results<Created<CreatedEnrollmentToken>, ProblemHttpResult>> CreateToken(
-        NewEnrollmentToken body, HttpContext http, EnrolmentTokens tokens, NodeCommand command, ReadYourWrites replica)
+        NewEnrollmentToken body, HttpContext http, EnrolmentTokens tokens, NodeCommand command, ReadYourWrites replica,
+        PublicAddress address)
     {
         await replica.CatchUpAsync(body.Cluster, http.RequestAborted);
         var terms = new EnrolmentTerms(body.Cluster, body.Kind, body.Minutes) { Node = body.Node, Machines = body.Machines };
         var created = await tokens.CreateAsync(http.Actor(), terms, http.RequestAborted);
-        created = command.AddTo(created, $"{http.Request.Scheme}://{http.Request.Host}{http.Request.PathBase}");
+        created = command.AddTo(created, address.UrlFor(http.Request));
         return created.Error is { } error ? Problems.Of(error) : TypedResults.Created((string?)null, created.Value);
     }
 

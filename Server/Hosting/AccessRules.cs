@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
+using ClusterPortal.Server.Api;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
@@ -19,7 +20,7 @@ public static class AccessRules
             services.AddAuthentication().AddOpenIdConnect(SingleSignOn.SchemeName, o => SingleSignOn.Configure(o, oidc));
         services.AddAuthentication(o => o.DefaultScheme = Either)
             .AddPolicyScheme(Either, displayName: null, o => o.ForwardDefaultSelector = static http =>
-                http.Request.Path.StartsWithSegments("/hubs/agent", StringComparison.OrdinalIgnoreCase) ? AgentAuthentication.SchemeName
+                IsForAgents(http.Request.Path) ? AgentAuthentication.SchemeName
                 : http.Request.Headers.Authorization.Count > 0 ? ApiTokenAuthentication.SchemeName : Sessions.SchemeName)
             .AddCookie(Sessions.Configure)
             .AddScheme<AuthenticationSchemeOptions, ApiTokenAuthentication>(ApiTokenAuthentication.SchemeName, configureOptions: null)
@@ -32,6 +33,9 @@ public static class AccessRules
             .SetFallbackPolicy(Needs(Roles.Viewer))
             .SetDefaultPolicy(Needs(Roles.Viewer));
     }
+
+    private static bool IsForAgents(PathString path) => path.StartsWithSegments("/hubs/agent", StringComparison.OrdinalIgnoreCase)
+        || path.StartsWithSegments(OwnServiceApi.Prefix, StringComparison.OrdinalIgnoreCase);
 
     private static AuthorizationPolicy Needs(string role) => new([new RoleRequirement(role)], []);
 }

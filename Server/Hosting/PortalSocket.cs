@@ -27,7 +27,9 @@ public static class PortalSocket
         {
             var address = BindingAddress.Parse(url);
             Action<ListenOptions> tls = o => { if (address.Scheme == "https") o.UseHttps(); };
-            if (System.Net.IPAddress.TryParse(address.Host, out var ip))
+            if (address.IsUnixPipe)
+                kestrel.ListenUnixSocket(address.UnixPipePath, tls);
+            else if (System.Net.IPAddress.TryParse(address.Host, out var ip))
                 kestrel.Listen(ip, address.Port, tls);
             else if (address.Host == "localhost")
                 kestrel.ListenLocalhost(address.Port, tls);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Shared.Contracts;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace ClusterPortal.Server.Install;
 
@@ -29,6 +30,10 @@ public sealed class PublicAddress(IConfiguration configuration, PortalCertificat
     public string UrlFor(HttpRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
+        // Other machines cannot use the name by which a local command has come through a Unix socket.
+        var socket = request.HttpContext.Features.Get<IConnectionSocketFeature>()?.Socket;
+        if (socket?.AddressFamily == AddressFamily.Unix && request.Host.Value == "localhost")
+            return LinkUrl();
         return Url ?? $"{request.Scheme}://{request.Host}{request.PathBase}";
     }
 

@@ -12,6 +12,7 @@ remove() {
   [ ! -x "$setup" ] || "$setup" removing
   xargs rm -f <"$record"
   rm -f "$record"
+  for link in /usr/lib/clusterportal/*-link; do [ ! -x "$link" ] || "$link"; done # another package may provide "clusterportal"
   find /usr/lib/clusterportal /usr/share/clusterportal "/usr/share/doc/$name" -depth -type d -empty -delete 2>/dev/null || true
   [ ! -d /run/systemd/system ] || systemctl daemon-reload
 }

@@ -1,17 +1,21 @@
 # shellcheck shell=bash
 # The man page and the shell completion of a program, made from the --help of each of its commands.
 
+# Every other heading of a help page lists commands.
+not_commands='Description|Usage|Arguments|Additional Arguments|Options|Examples'
+
 # Prints the help of a command and of all commands below it, each after a line "@ COMMAND".
 collect_help() { # program line (one word for each argument), "--", command...
-  local run=() text sub
+  local run=() all=() text sub
   while [ "$1" != -- ]; do run+=("$1"); shift; done
   shift
-  text=$("${run[@]}" "$@" --help </dev/null) || fail "\"${run[*]} $* --help\" failed."
+  [ $# -gt 0 ] || all=(--all)
+  text=$("${run[@]}" "$@" --help "${all[@]}" </dev/null) || fail "\"${run[*]} $* --help\" failed."
   [ "$text" != "${parent_help:-}" ] || return 0 # the command has no help of its own
   printf '@ %s\n%s\n' "$*" "$text"
   while read -r sub; do
     parent_help=$text collect_help "${run[@]}" -- "$@" "$sub"
-  done < <(sed -n '/^Commands:/,/^$/ s/^  \([a-z][a-z0-9-]*\).*/\1/p' <<<"$text")
+  done < <(sed -En "/^($not_commands):/,/^\$/d; s/^  ([a-z][a-z0-9-]*).*/\1/p" <<<"$text")
 }
 
 man_page() { # name, section, summary; collected help on standard input
@@ -32,17 +36,17 @@ man_page() { # name, section, summary; collected help on standard input
       print ".TP\n\\fB" term "\\fR\n\\&" text
       next
     }
-    { sub(/^ +/, ""); print "\\&" $0 (section == "Usage" ? "\n.br" : "") }'
+    { sub(/^ +/, ""); print "\\&" $0 (section ~ /^(Usage|Examples)$/ ? "\n.br" : "") }'
 }
 
 # A bash completion, which zsh can load with bashcompinit.
 completion() { # name; collected help on standard input
   printf '_%s() {\n  local -A offers=(\n' "${1//-/_}"
-  awk '
+  awk -v not_commands="^($not_commands):\$" '
     function flush() { if (seen++) printf "    [\"/%s\"]=\"%s\"\n", command, substr(words, 2); words = "" }
     /^@ / { flush(); command = substr($0, 3); gsub(/ /, "/", command); if (command != "") command = command "/"; next }
     /^[A-Z].*:$/ { section = $0; next }
-    section == "Commands:" && /^  [a-z]/ { sub(/,$/, "", $1); words = words " " $1 }
+    section !~ not_commands && /^  [a-z]/ { sub(/,$/, "", $1); words = words " " $1 }
     section == "Options:" && /^  -/ { for (i = 1; $i ~ /^-/; i++) { sub(/,$/, "", $i); if ($i ~ /^--/) words = words " " $i } }
     END { flush() }'
   cat <<'TEXT'
@@ -58,5 +62,5 @@ completion() { # name; collected help on standard input
   done
 }
 TEXT
-  say "complete -o default -F _${1//-/_} $1"
+  say "complete -o default -F _${1//-/_} ${1/%-agent/-agent clusterportal}"
 }

@@ -22,7 +22,10 @@ Requires(post): /usr/sbin/useradd"
   printf '\n%%description\n%s\n\n%%files\n' "$(fmt -w 76 <<<"$about ${description_of[$program]}")"
   (cd "$1" && find . -type d -path '*clusterportal*' -printf '%%dir /%P\n' -o -type f -printf '/%P\n') | LC_ALL=C sort |
     sed 's|^/etc/|%config(noreplace) &|; s|^/usr/share/man/|%doc &|'
-  [ "$program" != cli ] || return 0
+  if [ "$program" = cli ]; then
+    printf '\n%%postun\n%s\n' "$relink"
+    return
+  fi
   # %posttrans, because the files of the previous version are only gone by then.
   cat <<TEXT
 

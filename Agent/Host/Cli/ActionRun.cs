@@ -21,8 +21,17 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     /// <summary>A plan that could only warn must not hold an operator up for longer.</summary>
     private static readonly TimeSpan LongestForWarning = TimeSpan.FromSeconds(5);
 
-    private readonly string _state = parsed.GetRequiredValue(ChangeSession.StateFolder);
+    private readonly string _state = parsed.GetRequiredValue(Flags.StateDirectory);
     private readonly Approval _approval = Approval.Of(parsed, time, cancel);
+
+    /// <value>What the action has turned out to concern, such as this node.</value>
+    public string? Subject { get; private set; }
+
+    /// <value>Null: none was made.</value>
+    public ShownPlan? Plan { get; private set; }
+
+    /// <inheritdoc cref="ActionPlan.Shortfall"/>
+    public Sentence? Shortfall { get; private set; }
 
     private bool IsDryRun => parsed.GetValue(Flags.DryRun);
 
@@ -50,7 +59,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
             Commit = step => CommitAsync(request, step, hasShownPlan: true),
             CommitUndo = CommitUndo,
         };
-        if (OperationRequest.HasPlan(request.Kind) && !ActionCommands.MakesRevision(request.Kind)
+        if (OperationRequest.HasPlan(request.Kind) && !ActionVerb.MakesRevision(request.Kind)
             && !await ApproveAsync(request, before.Status))
             return;
         if (ForLocalAgent(request, self) is not { } local)
@@ -60,15 +69,17 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         }
 
         await TellAgentAsync(request, local, watch);
-        if (new ActionPlanner(request, before.Status).Plan().Value?.Shortfall(before.Status) is { } shortfall)
-            Terminal.Line($"{request.Kind} {request.Node ?? request.Group}: {shortfall}");
+        Subject = request.Node ?? request.Group;
+        Shortfall = new ActionPlanner(request, before.Status).Plan().Value?.Shortfall(before.Status);
+        if (Shortfall is not null)
+            Terminal.Line($"{request.Kind} {Subject}: {Shortfall}");
     }
 
     /// <summary>The local agent takes these without a plan, so they also work where the cluster cannot be read.</summary>
     private ControlRequest? ForLocalAgent(OperationRequest request, string? self) => request.Kind switch
     {
         OperationKind.Standby or OperationKind.Online when request.Node == self =>
-            new(request.Kind) { Force = parsed.GetValue(ActionCommands.Force) },
+            new(request.Kind) { Force = parsed.GetValue(Flags.Force) },
         OperationKind.Move or OperationKind.Release => new(OperationKind.Move, request.Group, request.Target),
         OperationKind.Cleanup => new(request.Kind, request.Group, request.Node),
         _ => null,
@@ -94,6 +105,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         if (await PlanAsync(request, status) is not { } plan)
             return true;
         var shown = ShownPlan.OnNode(plan with { Notes = request.Kind == OperationKind.Move ? [] : plan.Notes }).WithObstacles();
+        Plan = shown;
         if (IsDryRun)
             Terminal.Lines(PlanView.Lines(shown, parsed.GetValue(Flags.AllWarnings)));
         foreach (var warning in PlanView.Warnings(shown.Plan, parsed.GetValue(Flags.AllWarnings)))
@@ -149,9 +161,10 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
             answers = await CommandAsync(request, action, watch);
         else
             await ChangeAsync(request, action, watch);
-        var shortfall = watch.Shortfall ?? action.ShortfallOfAnswers(answers);
+        Subject = action.Subject.ToString();
+        Shortfall = watch.Shortfall ?? action.ShortfallOfAnswers(answers);
         if (!IsDryRun)
-            Terminal.Line($"{request.Kind} {action.Subject}: {shortfall?.ToString() ?? (Waits ? "done" : "requested")}");
+            Terminal.Line($"{request.Kind} {action.Subject}: {Shortfall?.ToString() ?? (Waits ? "done" : "requested")}");
     }
 
     private async Task ChangeAsync(OperationRequest request, ActionPlan first, ActionWatch watch)
@@ -172,6 +185,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         var session = new ChangeSession(parsed, time, cancel) { HasShownPlan = hasShownPlan };
         var change = Waits ? step.Change! : step.WholeChange!;
         var applied = await session.ApplyAsync(change(session.Topology), action: request);
+        Plan = applied.Plan;
         _approval.Enforce(applied.Plan);
         return applied.Revision.Number;
     }

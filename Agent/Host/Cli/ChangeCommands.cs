@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Host.Cli.Standalone;
 using ClusterPortal.Agent.Host.Platform.Errors;
-using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
@@ -13,27 +11,18 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary>The commands that read and change the topology on a member of a cluster without a portal.</summary>
+/// <summary>The commands that change the topology on a member of a cluster without a portal.</summary>
 internal static class ChangeCommands
 {
-    public static IEnumerable<Command> All(TimeProvider time) =>
-        [Plan(time), Apply(time), .. EditVerb.All().Select(verb => Edit(verb, time)), Export(), Rollback(time)];
+    public static async Task PlanAsync(ChangeSession session)
+    {
+        var plan = await ApplyFileAsync(session);
+        session.Approval.Enforce(plan);
+        if (session.Args.GetValue(Flags.CheckPlan) && plan.Plan.Changes.Count > 0)
+            throw new CliException(ExitCode.WouldChange, $"The cluster does not match {session.Args.GetValue(Flags.File)}.");
+    }
 
-    private static Command Plan(TimeProvider time) => ChangeSession.Run(
-        new("plan", "Show what apply would stop, restart, move and change.") { Flags.File, Flags.CheckPlan, Flags.Output }, time,
-        async session =>
-        {
-            var plan = await ApplyFileAsync(session);
-            session.Approval.Enforce(plan);
-            if (session.Args.GetValue(Flags.CheckPlan) && plan.Plan.Changes.Count > 0)
-                throw new CliException(ExitCode.WouldChange, $"The cluster does not match {session.Args.GetValue(Flags.File)}.");
-        });
-
-    private static Command Apply(TimeProvider time) => ChangeSession.Run(
-        new("apply", "Change a cluster that has no portal. A change that stops something needs --allow stop.") { Flags.File },
-        time, ApplyFileAsync);
-
-    private static async Task<ShownPlan> ApplyFileAsync(ChangeSession session)
+    public static async Task<ShownPlan> ApplyFileAsync(ChangeSession session)
     {
         var path = session.Args.GetRequiredValue(Flags.File);
         var file = new TopologyFile(path, TopologyInput.ReadText(path));
@@ -49,31 +38,29 @@ internal static class ChangeCommands
         return plan;
     }
 
-    private static Command Edit(EditVerb verb, TimeProvider time) => ChangeSession.Run(verb.Command, time, session =>
+    public static Task EditAsync(ChangeSession session, EditVerb verb)
     {
         var document = JsonNode.Parse(CanonicalJson.Write(Secrets.Hide(session.Topology)))!;
         verb.Edits(session.Args).ApplyTo(document);
         var json = document.ToJsonString();
         return session.ApplyAsync(OmittedForwarding.Fill(TopologyInput.ReadEdited(json), json, session.Topology));
-    });
+    }
 
-    private static Command Rollback(TimeProvider time)
+    public static async Task RollbackAsync(ChangeSession session)
     {
-        var number = new Argument<long?>("revision") { Description = "Default: the previous one.", Arity = ArgumentArity.ZeroOrOne };
-        return ChangeSession.Run(new("rollback", "Apply an earlier revision again.") { number }, time, async session =>
-        {
-            var previous = session.History.Previous();
-            var target = session.Args.GetValue(number) is { } named
-                ? Find(session.State, named) ?? session.History.Ancestor(named) ?? throw Missing(session.State, named)
-                : previous ?? throw new AgentException("No member that answers has the previous revision. Name another, or use apply.");
-            await WarnOfHarmAsync(session, session.Args.GetValue(number));
-            var meant = RollbackTarget.Of(target, session.Topology, previous ?? target);
-            foreach (var warning in RollbackTarget.WorkWarnings(target, meant, session.Topology))
-                Terminal.Note($"warning: {warning.Message}");
-            await session.ApplyAsync(meant);
-            if (!session.IsDryRun)
-                session.Bases.ForgetApplied();
-        });
+        var number = session.Args.GetValue(ChangeVerbs.RollbackRevision);
+        var previous = session.History.Previous();
+        var target = number is { } named
+            ? HistoryCommands.Find(session.State, named) ?? session.History.Ancestor(named)
+                ?? throw HistoryCommands.Missing(session.State, named)
+            : previous ?? throw new AgentException("No member that answers has the previous revision. Name another, or use apply.");
+        await WarnOfHarmAsync(session, number);
+        var meant = RollbackTarget.Of(target, session.Topology, previous ?? target);
+        foreach (var warning in RollbackTarget.WorkWarnings(target, meant, session.Topology))
+            Terminal.Note($"warning: {warning.Message}");
+        await session.ApplyAsync(meant);
+        if (!session.IsDryRun)
+            session.Bases.ForgetApplied();
     }
 
     private static async Task WarnOfHarmAsync(ChangeSession session, long? named)
@@ -85,33 +72,4 @@ internal static class ChangeCommands
                 await session.Approval.PauseAsync();
         }
     }
-
-    private static Command Export()
-    {
-        var (number, directory) = (new Option<long?>("--revision") { Description = "An earlier revision." }, ChangeSession.StateFolder);
-        var command = new Command("export", "Print the topology as YAML, with *** for secrets. apply keeps them.") { number, directory };
-        command.SetAction(parsed =>
-        {
-            var state = StateDirectory.Open(parsed.GetRequiredValue(directory));
-            var current = state.ReadRevision() ?? throw AgentStart.NotEnrolled(state);
-            var newest = CanonicalJson.ReadStored(current.Document);
-            var shown = parsed.GetValue(number) is { } earlier ? Find(state, earlier) ?? throw Missing(state, earlier) : newest;
-            var hidden = Secrets.Hide(shown, newest);
-            var stamp = AppliedFile.ContentOf(hidden);
-            // Whoever asks for an earlier revision means to go back, so only the changes from now on count against that file.
-            if (parsed.GetValue(number) is not null && state.Standalone.HasKey)
-                ChangeSession.BasesOf(state, current).Exported(stamp, ExportStamp.Of(current.Number, current.Hash));
-            Console.WriteLine(stamp.Comment);
-            Console.Write(Yaml.FromJson(SparseJson.Write(hidden)));
-            return ExitCodes.Ok;
-        });
-        return command;
-    }
-
-    private static ClusterTopology? Find(StateDirectory state, long number) =>
-        (state.ReadRevision() is { } current && current.Number == number ? current : state.Standalone.Find(number)) is { } found
-            ? CanonicalJson.ReadStored(found.Document) : null;
-
-    private static AgentException Missing(StateDirectory state, long number) => new($"This node has no revision {number}. It has "
-        + $"{string.Join(", ", state.Standalone.Numbers().Append(state.ReadRevision()?.Number ?? 0))}.");
 }

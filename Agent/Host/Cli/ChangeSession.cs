@@ -16,13 +16,6 @@ namespace ClusterPortal.Agent.Host.Cli;
 /// <summary>One run of a command that makes a revision without a portal: its options, and what this node holds.</summary>
 internal sealed class ChangeSession
 {
-    public static readonly Option<string> StateFolder = AgentCommandLine.StateDirOption();
-    public static readonly Option<string[]> Without = new("--without")
-    {
-        Description = "A node that need not answer. Can be repeated.",
-        HelpName = "node",
-    };
-
     private readonly JoinSecret _held;
     private readonly Members _members;
     private readonly TimeProvider _time;
@@ -30,14 +23,13 @@ internal sealed class ChangeSession
 
     public ChangeSession(ParseResult parsed, TimeProvider time, CancellationToken cancel)
     {
-        (Args, State, _time, _cancel) = (parsed, StateDirectory.Open(parsed.GetRequiredValue(StateFolder)), time, cancel);
+        (Args, State, _time, _cancel) = (parsed, StateDirectory.Open(parsed.GetRequiredValue(Flags.StateDirectory)), time, cancel);
+        if (parsed.GetValue(Flags.Trial) && parsed.GetValue(Flags.NoWait))
+            throw new AgentException("On a node, --no-wait keeps a change whatever happens. Leave out it or --trial.", ExitCodes.Usage);
         (_held, _members) = (JoinSecret.Of(State), Members.ThroughAgent(State.Path));
         if (State.ReadIdentity() is { Node: var self } && Topology.Nodes.All(node => node.Name != self))
             throw new AgentException($"{self} has been removed from the cluster. Run this on {Topology.Nodes[0].Name}.");
     }
-
-    /// <value>Those of every command that has a plan and carries it out.</value>
-    public static Option[] Options => [Flags.DryRun, Flags.Allow, Flags.Yes, Flags.AllWarnings, Flags.NoWait, Flags.Timeout, StateFolder];
 
     /// <value>An earlier step of the same action has printed the plan. It is still checked again.</value>
     public bool HasShownPlan { get; init; }
@@ -60,13 +52,6 @@ internal sealed class ChangeSession
 
     public static FileBases BasesOf(StateDirectory state, RevisionEnvelope held) => new(state.Standalone.AppliedFiles, $"{held.ClusterId}");
 
-    public static Command Run(Command command, TimeProvider time, Func<ChangeSession, Task> action)
-    {
-        Array.ForEach<Option>(command.Name == "plan" ? [Flags.Allow, Flags.AllWarnings, StateFolder] : [Without, .. Options], command.Add);
-        command.SetAction((parsed, cancel) => action(new(parsed, time, cancel)));
-        return command;
-    }
-
     public async Task<(ShownPlan Plan, RevisionEnvelope Revision)> ApplyAsync(
         ClusterTopology draft, OperationRequest? action = null, TopologyFile? file = null)
     {
@@ -76,10 +61,12 @@ internal sealed class ChangeSession
         {
             IsStepOfAction = action is not null,
         };
+        if (Args.GetValue(Flags.Trial))
+            Terminal.Note("Note: Without a portal, all nodes get the change at once. It is rolled back if it costs clients their service.");
         var result = await new MemberChange(_held, _members, HasShownPlan ? TextWriter.Null : output)
         {
             Approval = Approval,
-            Without = Args.GetValue(Without) ?? [],
+            Without = Args.GetValue(Flags.Without) ?? [],
             IsDryRun = IsDryRun,
             ShowsAllWarnings = Args.GetValue(Flags.AllWarnings),
             Source = file,
@@ -88,8 +75,9 @@ internal sealed class ChangeSession
             Objections = planned => History.Objections(file, Bases, planned, Approval.IsStrict),
             Rollout = Args.GetValue(Flags.NoWait) ? null : rollout,
         }.ApplyAsync(draft, _cancel);
-        if (!printer.IsTable)
-            printer.Print(result.Plan.Json, () => []);
+        var outcome = result.Revision.Hash == _held.Revision.Hash ? "unchanged" : "changed";
+        if (action is null)
+            printer.Print(IsDryRun ? result.Plan.Json : ChangeVerbs.Result(Topology.Name, outcome, result.Revision.Number), () => []);
         return result;
     }
 }

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State.Control;
@@ -10,30 +9,6 @@ namespace ClusterPortal.Agent.Host.Cli;
 internal static class ControlCommands
 {
     private static readonly TimeSpan LongestRestart = TimeSpan.FromMinutes(1);
-
-    public static Command Drill()
-    {
-        var seconds = new Argument<int>("seconds")
-        {
-            Description = $"The duration, at most {Peers.Heartbeat.Drill.LongestSeconds} seconds; 0 ends a drill.",
-        };
-        var nodes = new Argument<string[]>("nodes") { Description = "The nodes whose heartbeats are dropped.", Arity = ArgumentArity.ZeroOrMore };
-        var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("drill", "Test a partition: drop heartbeats between this node and others for a limited time.") { seconds, nodes, directory };
-        command.SetAction(parsed => Print(parsed.GetRequiredValue(directory), new ControlRequest("drill") { Seconds = parsed.GetValue(seconds), Peers = parsed.GetValue(nodes) ?? [] }));
-        return command;
-    }
-
-    public static Command ConfirmFenced()
-    {
-        var node = new Argument<string>("node") { Description = "The node that you have seen powered off." };
-        var directory = AgentCommandLine.StateDirOption();
-        const string description = "Confirm that a node is powered off. If it is not, shared data can be corrupted.";
-        var command = new Command("confirm-fenced", description) { node, directory };
-        command.SetAction(parsed =>
-            Print(parsed.GetRequiredValue(directory), new ControlRequest("confirm-fenced", Target: parsed.GetRequiredValue(node))));
-        return command;
-    }
 
     /// <summary>Returns when the new process has the place.</summary>
     public static async Task RestartAsync(string state, TimeProvider time, CancellationToken cancellation)

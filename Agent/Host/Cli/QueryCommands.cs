@@ -16,38 +16,29 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary>The commands of <c>clusterportal</c> that only read a file or ask the members.</summary>
+/// <summary>The commands that only ask the members.</summary>
 internal static class QueryCommands
 {
-    public static IEnumerable<Command> All() =>
-    [
-        .. FileVerbs.All().Select(verb => Run(verb.Command, verb.Run)),
-        GetVerb.Build("List nodes, groups, services and more.",
-        [
-            .. GetVerb.OfStatus.Select(verb =>
-                Run(new(verb.Name, verb.Description), (args, printer) => verb.Print(new(Status(args), now: null), printer))),
-            Run(GetVerb.Topology(), PrintTopology),
-            Run(GetVerb.Failovers(), PrintFailovers),
-            Run(GetVerb.Readiness(), PrintReadiness),
-        ]),
-        Run(PreviewVerb.Build(), Preview),
-        Run(ConnectionsVerb.Build(), PrintConnections),
-    ];
-
-    private static Command Run(Command command, Action<ParseResult, Printer> action)
+    public static void Get(string list, ParseResult args, Printer printer)
     {
-        command.Add(Flags.Output);
-        command.Add(ChangeSession.StateFolder);
-        command.SetAction(args => action(args, new(args.GetRequiredValue(Flags.Output))));
-        return command;
+        Action<ParseResult, Printer> print = list switch
+        {
+            GetVerb.Topology => PrintTopology,
+            GetVerb.Failovers => PrintFailovers,
+            GetVerb.Readiness => PrintReadiness,
+            GetVerb.Revisions => HistoryCommands.PrintRevisions,
+            GetVerb.Diff => HistoryCommands.PrintDiff,
+            _ => (_, _) => GetVerb.Named(list).Print(new(Status(args), now: null), printer),
+        };
+        print(args, printer);
     }
 
     private static ClusterStatus Status(ParseResult args) =>
-        ActionWatch.Look(args.GetRequiredValue(ChangeSession.StateFolder), []).View.Status;
+        ActionWatch.Look(args.GetRequiredValue(Flags.StateDirectory), []).View.Status;
 
     /// <summary>A prediction takes the times of starts and stops from the events.</summary>
     private static ClusterStatus StatusWithEvents(ParseResult args) =>
-        Members.ThroughAgent(args.GetRequiredValue(ChangeSession.StateFolder)).WithEvents(Status(args));
+        Members.ThroughAgent(args.GetRequiredValue(Flags.StateDirectory)).WithEvents(Status(args));
 
     private static void PrintTopology(ParseResult args, Printer printer)
     {
@@ -58,7 +49,7 @@ internal static class QueryCommands
     private static void PrintFailovers(ParseResult args, Printer printer)
     {
         var status = Status(args);
-        FailoverHistory.Read(args.GetRequiredValue(ChangeSession.StateFolder), status).Print(printer);
+        FailoverHistory.Read(args.GetRequiredValue(Flags.StateDirectory), status).Print(printer);
         if (ClusterView.Of(status).IsObserved)
             Terminal.Note("Only a portal records the failovers of the previous software.");
     }
@@ -71,10 +62,10 @@ internal static class QueryCommands
             JsonSerializer.SerializeToNode(readiness, ContractJson.Default.FailoverReadiness)!, () => FailoverView.Lines(readiness));
     }
 
-    private static void PrintConnections(ParseResult args, Printer printer)
+    public static void PrintConnections(ParseResult args, Printer printer)
     {
         var status = Status(args);
-        var channel = new MemberChannel(Members.ThroughAgent(args.GetRequiredValue(ChangeSession.StateFolder)), status);
+        var channel = new MemberChannel(Members.ThroughAgent(args.GetRequiredValue(Flags.StateDirectory)), status);
         var answer = new ConnectionQuery(status, channel)
             .ReadAsync(ConnectionsVerb.ServiceOf(args), ConnectionsVerb.FilterOf(args), CancellationToken.None).GetAwaiter().GetResult();
         if (answer.Error is { } error)
@@ -90,7 +81,7 @@ internal static class QueryCommands
         _ => ExitCode.Unreachable,
     };
 
-    private static void Preview(ParseResult args, Printer printer)
+    public static void Preview(ParseResult args, Printer printer)
     {
         var (question, status) = (PreviewVerb.Question(args), StatusWithEvents(args));
         if (FaultNames.UnknownNode(status.Topology, question) is { } unknown)

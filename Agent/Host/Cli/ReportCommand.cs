@@ -1,4 +1,3 @@
-using System.CommandLine;
 using ClusterPortal.Agent.Host.Inspection.Support;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
@@ -10,16 +9,8 @@ namespace ClusterPortal.Agent.Host.Cli;
 /// <summary><c>report</c>: this node's archive for a support request. It needs neither the portal nor a running agent.</summary>
 internal static class ReportCommand
 {
-    public static Command Build(TimeProvider time)
-    {
-        var file = new Option<string>("--file") { Description = "The new archive. Default: a dated name in the current directory." };
-        var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("report", "Write an archive of this node for a support request, without secrets.") { file, directory };
-        command.SetAction(parsed => Run(parsed.GetRequiredValue(directory), parsed.GetValue(file), time.GetUtcNow()));
-        return command;
-    }
-
-    private static int Run(string directory, string? path, DateTimeOffset now)
+    /// <returns>The path of the archive.</returns>
+    public static string Write(string directory, string? path, DateTimeOffset now)
     {
         var state = StateDirectory.Open(directory);
         var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
@@ -42,7 +33,6 @@ internal static class ReportCommand
             throw new AgentException($"Cannot create {path}: {e.Message} Choose a new file in a writable directory with --file.");
         }
 
-        Console.WriteLine(path);
-        return ExitCodes.Ok;
+        return path;
     }
 }

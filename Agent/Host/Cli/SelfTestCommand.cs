@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Platform.Errors;
@@ -13,16 +12,7 @@ namespace ClusterPortal.Agent.Host.Cli;
 /// <summary><c>self-test</c>: tries a virtual service for real, from the director that holds its address. It needs no running agent.</summary>
 internal static class SelfTestCommand
 {
-    public static Command Build()
-    {
-        var service = new Argument<string?>("service") { Description = "The virtual service. Default: all whose VIP is on this node.", DefaultValueFactory = _ => null };
-        var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("self-test", "Send a request through IPVS to each real server, and diagnose any failure.") { service, directory };
-        command.SetAction(parsed => Run(parsed.GetRequiredValue(directory), parsed.GetValue(service)));
-        return command;
-    }
-
-    private static int Run(string directory, string? name)
+    public static int Run(string directory, string? name)
     {
         var state = StateDirectory.Open(directory);
         if (state.ReadRevision() is not { } revision || CanonicalJson.Parse(revision.Document).Topology is not { } topology)

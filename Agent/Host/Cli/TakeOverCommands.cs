@@ -12,45 +12,30 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Cli;
 
 /// <summary><c>take-over</c> and <c>hand-back</c> on a member of a cluster without a portal.</summary>
-internal sealed class TakeOverCommands(TimeProvider time)
+internal sealed class TakeOverCommands(ParseResult parsed, TimeProvider time)
 {
-    private readonly Option<string> _directory = AgentCommandLine.StateDirOption();
-
-    public Command TakeOver()
+    /// <param name="isCheck">Only show what runs where, and what is in the way.</param>
+    public Task<int> TakeOverAsync(bool isCheck) => RunAsync(async (all, state) =>
     {
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only show what runs where, and what is in the way." };
-        var command = new Command("take-over", "Replace keepalived on all nodes of a cluster that has no portal.")
+        var approval = Approval.Of(parsed, time, CancellationToken.None);
+        var terms = new TakeOverTerms
         {
-            dryRun, Flags.Allow, Flags.Yes, _directory,
+            IsStrict = approval.IsStrict,
+            Earlier = [.. state.Standalone.Earlier().Reverse().Select(revision => CanonicalJson.ReadStored(revision.Document))],
+            Warned = () => PauseAsync(approval),
         };
-        command.SetAction((parsed, _) => RunAsync(parsed, async (all, state) =>
-        {
-            var approval = Approval.Of(parsed, time, CancellationToken.None);
-            var terms = new TakeOverTerms
-            {
-                IsStrict = approval.IsStrict,
-                Earlier = [.. state.Standalone.Earlier().Reverse().Select(revision => CanonicalJson.ReadStored(revision.Document))],
-                Warned = () => PauseAsync(approval),
-            };
-            await (parsed.GetValue(dryRun) ? all.CheckAsync(terms) : all.TakeOverAsync(terms));
-            return !parsed.GetValue(dryRun) ? "The agents are in charge. hand-back undoes that."
-                : all.HasWarned ? "A take-over would go on despite these risks, unless you give --allow none."
-                : "Nothing is in the way of a take-over.";
-        }));
-        return command;
-    }
+        await (isCheck ? all.CheckAsync(terms) : all.TakeOverAsync(terms));
+        return !isCheck ? "The agents are in charge. hand-back undoes that."
+            : all.HasWarned ? "A take-over would go on despite these risks, unless you give --allow none."
+            : "Nothing is in the way of a take-over.";
+    });
 
-    public Command HandBack()
+    public Task<int> HandBackAsync() => RunAsync(async (all, _) =>
     {
-        var command = new Command("hand-back", "Undo a take-over on all nodes of a cluster that has no portal.") { _directory };
-        command.SetAction((parsed, _) => RunAsync(parsed, async (all, _) =>
-        {
-            Console.WriteLine("warning: The VIPs can be down for a few seconds while the previous software elects its master.");
-            await all.HandBackAsync();
-            return "The previous software is in charge again.";
-        }));
-        return command;
-    }
+        Console.WriteLine("warning: The VIPs can be down for a few seconds while the previous software elects its master.");
+        await all.HandBackAsync();
+        return "The previous software is in charge again.";
+    });
 
     private static async Task PauseAsync(Approval approval)
     {
@@ -61,9 +46,9 @@ internal sealed class TakeOverCommands(TimeProvider time)
     }
 
     /// <param name="work">Returns the last line to print.</param>
-    private async Task<int> RunAsync(ParseResult parsed, Func<MemberCutOver, StateDirectory, Task<string>> work)
+    private async Task<int> RunAsync(Func<MemberCutOver, StateDirectory, Task<string>> work)
     {
-        var state = StateDirectory.Open(parsed.GetRequiredValue(_directory));
+        var state = StateDirectory.Open(parsed.GetRequiredValue(Flags.StateDirectory));
         // Half way, nothing would fail over. So neither a lost SSH connection nor Ctrl-C ends it.
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);

@@ -165,7 +165,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Observer.Joining = () => EndObserving(cutOver);
         var cluster = new ClusterCommands(status, here, relay);
         return new(_state.Node, here, cluster, cutOver,
-            new ControlRequests(host.Identity, host.IncarnationText, status, here, cluster, Director, cutOver, _handovers),
+            new ControlRequests(host.Identity, host.IncarnationText, status, here, cluster, Director, cutOver, _handovers, Events),
             new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts,
                 _resources.Coordinated,
             _inspection.SupportFiles, () => Memory.Redactor, _alerts, _health.Unserved,

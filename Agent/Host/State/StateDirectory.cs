@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Platform.Storage;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.State;
@@ -12,7 +13,7 @@ namespace ClusterPortal.Agent.Host.State;
 /// </summary>
 public sealed partial class StateDirectory
 {
-    public const string DefaultPath = "/var/lib/clusterportal-agent";
+    public const string DefaultPath = ThisNode.StateDirectory;
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 

@@ -45,6 +45,14 @@ public static class ManualMoves
     /// <summary>Where the text of a section is now that has lost its own heading.</summary>
     private static string? MergedSection(string? address, string anchor) => (address, anchor) switch
     {
+        ("agent", _) when ManualArticle.Find("cli")?.Has(anchor) == true => $"cli#{anchor}",
+        ("agent", "look-at-the-cluster") => "cli#look-at-a-cluster",
+        ("agent", "change-a-cluster-without-a-portal") => "cli#change-the-topology",
+        ("agent", "act-on-a-node-or-group") => "cli#act-on-a-node",
+        ("agent", "inspect-load-balancing") => "cli#act-on-real-servers",
+        ("agent", "rehearse-and-measure-faults") => "cli#predict-and-rehearse-faults",
+        ("agent", "for-other-programs-to-call") => "cli#for-probes-and-other-programs",
+        ("cli", "follow-an-operation" or "manage-access") => "cli#use-a-portal",
         ("dev/measurements", "many-vips") => "figures#many-vips-and-routed-vips",
         ("guides/lvs", "add-a-real-server-without-an-agent") => "guides/lvs#direct-routing-dr",
         ("guides/lvs", "set-it-up") => "guides/lvs#create-the-cluster",

@@ -11,8 +11,8 @@ internal static partial class Terminal
 {
     private const int BrokenPipe = 32; // EPIPE
 
-    private static readonly Stream Out = OpenOutput();
     private static readonly TimeSpan LongestQuestion = TimeSpan.FromMinutes(10);
+    private static Stream _out = OpenOutput();
 
     /// <value>A person can see a question and answer it.</value>
     public static bool IsInteractive => !Console.IsInputRedirected && !Console.IsErrorRedirected;
@@ -42,6 +42,23 @@ internal static partial class Terminal
     public static void Line(string text) => Lines([text]);
 
     public static void Lines(IEnumerable<string> lines) => Write(string.Concat(lines.Select(line => Safe(line) + "\n")));
+
+    /// <summary>Sends all that the work prints to standard error, so that a document in JSON or YAML can follow alone.</summary>
+    public static async Task<T> AsNotesAsync<T>(Func<Task<T>> work)
+    {
+        var (results, console) = (_out, Console.Out);
+        _out = Console.OpenStandardError();
+        Console.SetOut(Console.Error);
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            _out = results;
+            Console.SetOut(console);
+        }
+    }
 
     /// <summary>Progress, warnings and errors. They may quote the command line, so API tokens are masked.</summary>
     public static void Note(string text) => Console.Error.WriteLine(Safe(WithoutTokens(text)));
@@ -76,7 +93,7 @@ internal static partial class Terminal
     {
         try
         {
-            Out.Write(Encoding.UTF8.GetBytes(text));
+            _out.Write(Encoding.UTF8.GetBytes(text));
         }
         catch (IOException e)
         {

@@ -7,7 +7,8 @@ namespace ClusterPortal.Client.Shell.Verbs;
 internal sealed record ActionVerb(string Kind, string Description, params ActionVerb.Field[] Fields)
 {
     public static readonly Field Node = new("node", "node", "The node.");
-    private static readonly Field Machine = Node with { Description = "A node, or a real server by its name or address." };
+    private static readonly Field Own = Node.OptionalOnNode("The node. Default: this one.");
+    private static readonly Field Machine = Node.OptionalOnNode("A node, or a real server by its name or address. Default: this node.");
     private static readonly Field Target = Node with { Member = "target" };
     private static readonly Field Group = new("group", "group", "The group.");
     private static readonly Field Service = new("service", "service", "The virtual service's name.");
@@ -19,14 +20,15 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
             + "switched off. A portal also silences its alerts. If a service would stop, nothing changes without --allow stop.", Machine),
         new(OperationKind.InService, "Return a node or real server to service, and wait until it works again.", Machine),
         new(OperationKind.Standby, "Move a node's groups away, and wait until they serve elsewhere. The node keeps its vote, and its "
-            + "traffic as a real server. What no other node may run stays stopped, unless --allow forbids that.", Node),
-        new(OperationKind.Online, "End a node's standby.", Node),
-        new(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Node),
-        new(OperationKind.EndMaintenance, "End a node's maintenance.", Node),
-        new(OperationKind.Move, "Move a group to a node, and pin it there unless that is its preferred node.",
+            + "traffic as a real server. What no other node may run stays stopped, unless --allow forbids that.", Own),
+        new(OperationKind.Online, "End a node's standby.", Own),
+        new(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Own),
+        new(OperationKind.EndMaintenance, "End a node's maintenance.", Own),
+        new(OperationKind.Move, "Move a group to a node, and pin it there until release. A portal leaves no pin on the preferred node.",
             Group, Target.Optional("The target node. Without one, it is the same as release.")),
         new(OperationKind.Release, "End the pin of an earlier move, so that preferences and weights place the group again.", Group),
-        new(OperationKind.Restart, "Stop and start a group where it runs.", Group),
+        new(OperationKind.Restart, "Stop and start a group where it runs.",
+            Group.OptionalOnNode("The group. Without one, this node's agent restarts without downtime, also to use a new binary.")),
         new(OperationKind.Cleanup, "Clear a group's fail count, and retry a stop that failed.",
             Group, Node.Optional("Only on this node. Default: wherever it failed or is blocked.")),
         new(OperationKind.Drain, "Send a real server no new connections, and wait until its last one has closed, "
@@ -37,17 +39,26 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
         new(OperationKind.RunCheck, "Run a service's health checks now.",
             Service, Server.Optional("Only this real server."),
             new Field("node", "--node", "Check from this node. Default: from every director.")),
-        new(OperationKind.SelfTest, "Let the active director test a service from end to end.", Service),
-        new(OperationKind.RotateKeys, "Replace the heartbeat key, node by node."),
+        new(OperationKind.SelfTest, "Let the active director send a request through IPVS to each real server, and diagnose any failure.",
+            Service.OptionalOnNode("The virtual service. Default: all whose VIP is on this node.")),
         new(OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing."),
         new(OperationKind.TakeOver, "Disable keepalived, heartbeat, ldirectord or Pacemaker, and adopt what it runs."),
         new(OperationKind.HandBack, "Return the cluster to the software that a take-over disabled."),
     ];
 
-    public Command Build(params Option[] options)
+    public static ActionVerb RotateKeys { get; } = new(OperationKind.RotateKeys, "Replace the heartbeat key, node by node.");
+
+    /// <value>It concerns this node unless it names another.</value>
+    public bool IsForNode => Fields is [{ Member: "node" }];
+
+    public static bool MakesRevision(string kind) =>
+        kind is OperationKind.Maintenance or OperationKind.EndMaintenance or OperationKind.Drain or OperationKind.Undrain
+            or OperationKind.OutOfService or OperationKind.InService;
+
+    public Command Build()
     {
         var command = new Command(Kind, Description);
-        Array.ForEach(options, command.Add);
+        Array.ForEach([.. Options()], command.Add);
         foreach (var one in Fields)
         {
             if (one.Name.StartsWith('-'))
@@ -66,11 +77,32 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
         string? Given(string member) => Array.Find(Fields, f => f.Member == member) is { } one ? parsed.GetValue<string?>(one.Name) : null;
     }
 
+    private List<Option> Options()
+    {
+        List<Option> options = [Flags.Reason, Flags.NoWait, Flags.Timeout];
+        if (OperationRequest.HasPlan(Kind))
+            options.AddRange(Flags.DryRun, Flags.Yes, Flags.Allow, Flags.AllWarnings);
+        if (Kind == OperationKind.TakeOver)
+            options.Add(Flags.DryRun);
+        if (Kind is OperationKind.TakeOver or OperationKind.CheckTakeOver)
+            options.AddRange(Flags.Allow, Flags.Yes);
+        if (MakesRevision(Kind))
+            options.Add(Flags.Without);
+        if (Kind == OperationKind.Online)
+            options.Add(Flags.Force);
+        return options;
+    }
+
     /// <param name="Member">In the request's body.</param>
     /// <param name="Name">On the command line; with two dashes it is an option.</param>
     internal sealed record Field(string Member, string Name, string Description, bool IsOptional = false)
     {
+        /// <value>Only a node knows its default.</value>
+        public bool IsNeededByPortal { get; private init; }
+
         public Field Optional(string description) => this with { Description = description, IsOptional = true };
+
+        public Field OptionalOnNode(string description) => Optional(description) with { IsNeededByPortal = true };
 
         public Argument<string?> AsArgument() =>
             new(Name) { Description = Description, Arity = IsOptional ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne };

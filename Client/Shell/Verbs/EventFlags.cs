@@ -7,6 +7,8 @@ internal static class EventFlags
 {
     public const int UsualLimit = 20;
 
+    public static readonly Option<bool> Follow = new("--follow", "-f") { Description = "Keep printing new events." };
+
     public static readonly Option<int?> Limit =
         Flags.Number("--limit", "count", 1_000, $"How many past events to show, at most 1000. Default: {UsualLimit}.");
 

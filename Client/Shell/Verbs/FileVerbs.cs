@@ -21,7 +21,7 @@ internal static class FileVerbs
 
     public static IEnumerable<(Command Command, Action<ParseResult, Printer> Run)> All() =>
     [
-        (new("validate", "Check topology files without a portal. No secret is read.") { Paths }, Validate),
+        (new("validate", "Check topology files without a cluster. No secret is read.") { Paths }, Validate),
         (new("schema", "Print the JSON Schema of topology files, for editors."),
             (_, _) => Terminal.Lines(TopologyFileSchema.Text.TrimEnd().Split('\n'))),
     ];

@@ -1,9 +1,10 @@
 using System.CommandLine;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Verbs;
 
-/// <summary>The options that mean the same in <c>clusterportal</c> and <c>clusterportal-agent</c>.</summary>
+/// <summary>The options that mean the same in every command that has them.</summary>
 internal static class Flags
 {
     public static readonly Option<bool> CheckHealth = new("--check") { Description = "Exit with code 9 unless the cluster is healthy." };
@@ -48,6 +49,61 @@ internal static class Flags
         Description = "The topology, in YAML or JSON; - is standard input.",
         Required = true,
     };
+
+    public static readonly Option<string> Cluster = new("--cluster", "-c")
+    {
+        Description = "The cluster. Default: CLUSTERPORTAL_CLUSTER, or the only one.",
+        HelpName = "name",
+        Recursive = true,
+    };
+
+    public static readonly Argument<string?> ClusterArgument = new("cluster")
+    {
+        Description = "The cluster, as with --cluster.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    public static readonly Option<string> Reason = new("--reason", "-m")
+    {
+        Description = "The reason, stored in the portal's audit log or the node's events.",
+        HelpName = "text",
+    };
+
+    public static readonly Option<bool> Trial = new("--trial")
+    {
+        Description = "Roll the change back if it causes a failure. A portal also rolls it out node by node.",
+    };
+
+    public static readonly Option<string[]> Without = new("--without")
+    {
+        Description = "Without a portal: a node that need not answer. Can be repeated.",
+        HelpName = "node",
+    };
+
+    public static readonly Option<bool> Force = new("--force")
+    {
+        Description = "On the node itself: join even if keepalived or similar software runs here. It must manage only other addresses.",
+    };
+
+    public static readonly Option<bool> Json = new("--json")
+    {
+        Description = "Print JSON with the verdict and the problems: on a node its own report, and otherwise as -o json.",
+    };
+
+    public static readonly Option<string> StateDirectory = NewStateDirectory();
+
+    public static Option<string> NewStateDirectory() => new("--state-dir")
+    {
+        Description = "Use the agent with this state directory.",
+        HelpName = "dir",
+        DefaultValueFactory = _ => ThisNode.StateDirectory,
+    };
+
+    /// <summary>The user has typed it, so its value is no default.</summary>
+    public static bool Has(this ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
+
+    /// <summary>Null: the command line names none.</summary>
+    public static string? ClusterOf(ParseResult parsed) => parsed.GetValue(ClusterArgument) ?? parsed.GetValue(Cluster);
 
     /// <summary>An option for a whole number from 1 to <paramref name="most"/>.</summary>
     public static Option<int?> Number(string name, string unit, int most, string description)

@@ -387,8 +387,9 @@ def record_packets():
 
 
 def help_of(*command):
-    text = run(*agent, *command, "--help")
-    below = re.findall(r"^  ([a-z][\w-]*)", text.partition("Commands:")[2], re.M)
+    text = run(*agent, *command, "--help", *([] if command else ["--all"]))
+    lists = re.sub(r"(?ms)^(Description|Usage|(Additional )?Arguments|Options|Examples):$.*?(\n\n|\Z)", "", text)
+    below = re.findall(r"^  ([a-z][\w-]*)", lists, re.M)
     return " ".join(["$", *command]) + "\n" + text + "".join(help_of(*command, word) for word in below)
 
 

@@ -99,10 +99,10 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
     public async Task Every_action_of_the_API_is_a_command()
     {
         var actions = portal.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
-            .Select(endpoint => endpoint.RoutePattern.RawText!.Split("/actions/")).Where(parts => parts is [_, not ['{', ..]])
+            .Select(endpoint => endpoint.RoutePattern.RawText!.Split("{cluster}/actions/")).Where(parts => parts is [_, not ['{', ..]])
             .Select(parts => parts[1]).ToList();
         Assert.Contains(OperationKind.Drill, actions);
-        var help = await _user.OkAsync("--help");
+        var help = await _user.OkAsync("--help", "--all");
         Assert.All(actions, action => Assert.Contains($"\n  {action} ", help, StringComparison.Ordinal));
     }
 

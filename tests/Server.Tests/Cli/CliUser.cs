@@ -1,5 +1,7 @@
+using System.CommandLine;
 using System.Reflection;
 using System.Text.Json.Nodes;
+using ClusterPortal.Client.Shell.Commands;
 
 namespace ClusterPortal.Server.Tests.Cli;
 
@@ -11,12 +13,21 @@ public sealed class CliUser : IDisposable
     public CliUser() => Variables["XDG_CONFIG_HOME"] = _home.FullName;
 
     public static string[] Program => Environment.GetEnvironmentVariable("CLUSTERPORTAL_CLI") is { Length: > 0 } published ? [published]
-        : [Environment.ProcessPath!,
-            typeof(CliUser).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(m => m.Key == "Cli").Value!];
+        : [Environment.ProcessPath!, Built];
 
     public Dictionary<string, string> Variables { get; } = [];
 
     public string LoginFile => PathOf("clusterportal/login.json");
+
+    private static string Built =>
+        typeof(CliUser).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(m => m.Key == "Cli").Value!;
+
+    /// <summary>By reflection, because the tests only build the CLI and do not reference it.</summary>
+    public static Command Commands()
+    {
+        var agent = Assembly.LoadFrom(Built).GetType("ClusterPortal.Client.Cli.InstalledAgent", throwOnError: true)!;
+        return new CommandLine(CommandLine.Name, (INodeProgram)Activator.CreateInstance(agent, [Array.Empty<string>()])!).Build();
+    }
 
     public string PathOf(string name) => Path.Combine(_home.FullName, name);
 

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.Net.Http.Json;
-using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -82,15 +80,9 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     {
         private readonly Release _release = restored.Release;
 
-        /// <summary>By reflection, because the tests only build the CLI and do not reference it.</summary>
         [Fact]
-        public void No_command_argument_flag_or_default_of_the_CLI_has_gone()
-        {
-            var file = GetType().Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "Cli").Value!;
-            var build = Assembly.LoadFrom(file).GetType("ClusterPortal.Client.Cli.Commands.CommandLine", throwOnError: true)!
-                .GetMethod("Build", BindingFlags.NonPublic | BindingFlags.Static)!;
-            ReleasedHelp.AssertStillOffered(_release.Text("help.txt"), (Command)build.Invoke(null, null)!);
-        }
+        public void No_command_argument_flag_or_default_of_the_CLI_has_gone() =>
+            ReleasedHelp.AssertStillOffered(_release.Text("help.txt"), Cli.CliUser.Commands());
     }
 
     [Collection(nameof(SecondBackup))]

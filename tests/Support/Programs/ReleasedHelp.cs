@@ -46,7 +46,12 @@ public static partial class ReleasedHelp
     private static IEnumerable<string> Today(Command command)
     {
         foreach (var (i, argument) in command.Arguments.Index())
-            yield return $"argument {i} {argument.HelpName ?? argument.Name}";
+        {
+            var name = argument.HelpName ?? argument.Name;
+            foreach (var meaning in name.Split('|').Append(name))
+                yield return $"argument {i} {meaning}";
+        }
+
         if (!command.TreatUnmatchedTokensAsErrors)
             yield return $"argument {command.Arguments.Count} additional arguments";
         foreach (var flag in Flag().Matches(command.Description ?? "").Select(match => match.Value))

@@ -28,7 +28,8 @@ internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelo
     public static JoinSecret Of(StateDirectory state) => state.ReadIdentity() switch
     {
         null => throw state.NotEnrolled($"{state.Path} holds no cluster. Run init or join first."),
-        { Portal: { } portal } => throw new AgentException($"The portal {portal} manages this cluster. Make changes there."),
+        { Portal: { } portal } => throw new AgentException($"The portal {portal} manages this cluster. Make changes there, "
+            + "or here after \"clusterportal login\". Without a login, this node can run out-of-service and in-service for itself."),
         _ when state.Standalone.HasKey && state.ReadKeyRing() is { } ring && state.ReadRevision() is { } held =>
             new(state.Standalone.ReadKey(), ring, held),
         _ => throw new AgentException($"{state.Path} lacks a key or the revision. Use another member, or run join --replace here."),

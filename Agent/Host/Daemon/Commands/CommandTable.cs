@@ -31,6 +31,7 @@ internal sealed class CommandTable(
         new("snapshot", Socket: call => cluster.Snapshot(skipped: call.Request.Peers)),
         new(UnservedGroups.Verb, Member: _ => unserved.Answer()),
         new(AlertHook.Verb, Member: _ => alerts.Answer()),
+        new(EventKind.OperatorAction, Socket: call => control.RecordReason(call.Request)),
         new("ipvs-list", Socket: _ => control.ListTable()),
         new("standby", Portal: AtOnce(_ => here.SetStandby(standby: true, "portal")), Socket: _ => control.SetStandby(standby: true),
             Member: _ => new(here.SetStandby(standby: true, ControlRequests.Sender))),

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Host.Daemon.Succession;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
@@ -12,9 +13,11 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 /// <summary>The control socket's handlers for this node alone. They word the result for the command line.</summary>
 internal sealed class ControlRequests(
     AgentIdentity identity, string incarnation, StatusReporter status, NodeCommands commands, ClusterCommands cluster,
-    Director director, CutOverCommands cutOver, HandoverMemory handovers)
+    Director director, CutOverCommands cutOver, HandoverMemory handovers, EventLog events)
 {
     public const string Sender = "command line";
+
+    private const int LongestReason = 500;
 
     /// <param name="portal">The state of the portal connection.</param>
     public ControlResponse Status(bool askPeers, string portal)
@@ -56,6 +59,15 @@ internal sealed class ControlRequests(
     {
         var result = commands.Practise(command);
         return new ControlResponse(result.Ok, Error: result.Error);
+    }
+
+    public ControlResponse RecordReason(ControlRequest request)
+    {
+        if (request.Arguments is not [var verb, var user, var why])
+            return new(Ok: false, Error: "A reason needs its command and its user.");
+        events.Emit(EventKind.OperatorAction, EventSeverity.Info, ("verb", verb), ("target", request.Target ?? identity.Cluster),
+            ("by", user), ("reason", "given"), ("why", string.Concat(why.EnumerateRunes().Take(LongestReason))));
+        return new(Ok: true);
     }
 
     public ControlResponse Incarnation() => new(true, incarnation, Note: StandIn.Here ? "standing in" : null);

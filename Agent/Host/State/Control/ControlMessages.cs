@@ -32,7 +32,7 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
     /// <value>For cut-over and rollout.</value>
     public string? Step { get; init; }
 
-    /// <value>For attribute: those of crm_attribute.</value>
+    /// <value>For attribute: those of crm_attribute. For operator-action: the command, its user and the reason.</value>
     public IReadOnlyList<string>? Arguments { get; init; }
 
     /// <value>For online: also beside a predecessor.</value>

@@ -1,12 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using System.CommandLine.Help;
-using System.Reflection;
 using ClusterPortal.Agent.Host.Cli;
 
 namespace ClusterPortal.Server.Tests.Manual.References;
 
-/// <summary>The commands of a program, from the definitions that its --help prints.</summary>
+/// <summary>The commands, from the definitions that --help prints.</summary>
 internal sealed class CommandReference
 {
     private const int Width = 100;
@@ -14,16 +13,11 @@ internal sealed class CommandReference
     /// <summary>An option that so many commands have is explained once.</summary>
     private const int Common = 5;
 
-    private readonly string _program;
-    private readonly Command _root;
+    private readonly Command _root = AgentCommandLine.Build(TimeProvider.System);
     private readonly List<Option> _common;
 
-    public CommandReference(string program)
+    public CommandReference()
     {
-        _program = program;
-        _root = program == "clusterportal"
-            ? Build(Cli().GetType("ClusterPortal.Client.Cli.Commands.CommandLine")!)
-            : Build(typeof(AgentCommandLine), TimeProvider.System);
         _common =
         [
             .. _root.Options.Where(option => option is { Recursive: true } and not HelpOption),
@@ -48,7 +42,7 @@ internal sealed class CommandReference
     private string Section(Command command)
     {
         var text = $"#### `{command.Name}`\n\n{Markup.Of(command.Description)}\n\n"
-            + $"{Wrap([_program, command.Name, .. Synopsis(command)])}\n";
+            + $"{Wrap(["clusterportal", command.Name, .. Synopsis(command)])}\n";
         if (Explained(command) is [_, ..] rows)
             text += "\n" + Markup.Table(["Argument", "Meaning"], rows);
         return command.Subcommands.Count == 0 ? text : text + "\n" + Markup.Table(["Command", "Purpose"], Below(command, command.Name));
@@ -79,7 +73,7 @@ internal sealed class CommandReference
 
         if (command.Subcommands.Count > 0)
             yield return command.Action is null ? "COMMAND" : "[COMMAND]";
-        foreach (var option in Options(command).OrderBy(option => !option.Required))
+        foreach (var option in Options(command).Where(option => option.Name != "--state-dir").OrderBy(option => !option.Required))
             yield return option.Required ? Usage(option) : $"[{Usage(option)}]";
     }
 
@@ -110,11 +104,4 @@ internal sealed class CommandReference
     private static IEnumerable<Option> Options(Command command) => command.Options.Where(option => !option.Hidden);
 
     private static (string, string?) Key(Option option) => (option.Name, option.Description);
-
-    /// <summary>The other tests run it as a program, so this project has no reference to it.</summary>
-    private static Assembly Cli() => Assembly.LoadFrom(
-        typeof(CommandReference).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "Cli").Value!);
-
-    private static Command Build(Type commandLine, params object[] arguments) =>
-        (Command)commandLine.GetMethod("Build", BindingFlags.NonPublic | BindingFlags.Static)!.Invoke(null, arguments)!;
 }

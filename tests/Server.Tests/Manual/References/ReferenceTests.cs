@@ -24,10 +24,8 @@ public sealed partial class ReferenceTests
     [Fact]
     public void The_published_schema_is_current() => AssertCurrent("examples/topology.schema.json", TopologyFileSchema.Text);
 
-    [Theory]
-    [InlineData("clusterportal")]
-    [InlineData("clusterportal-agent")]
-    public void One_region_names_each_command(string program) => AssertNamedOnce(program, new CommandReference(program).Names);
+    [Fact]
+    public void One_region_names_each_command() => AssertNamedOnce("clusterportal", new CommandReference().Names);
 
     [Fact]
     public void One_region_names_each_section_of_events() => AssertNamedOnce("events", CodeReference.EventSections);
@@ -47,8 +45,8 @@ public sealed partial class ReferenceTests
 
     private static string Generate(string[] words) => words switch
     {
-        ["clusterportal" or "clusterportal-agent", .. var names] => new CommandReference(words[0]).Commands(names),
-        ["options", var program] => new CommandReference(program).CommonOptions(),
+        ["clusterportal", .. var names] => new CommandReference().Commands(names),
+        ["options"] => new CommandReference().CommonOptions(),
         ["clusterportal-server"] => CommandReference.Server(),
         ["topology"] => TopologyReference.Write(),
         ["problems"] => CodeReference.Problems(),

@@ -1,0 +1,107 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using ClusterPortal.Client.Shell.Portal;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Shell.PortalCommands;
+
+/// <summary>Shows what an action would interrupt before it is started.</summary>
+internal static class ActionForecast
+{
+    private const int InternalError = 500;
+
+    public static Option[] Options => [Flags.DryRun, Flags.Yes, Flags.Allow, Flags.AllWarnings];
+
+    /// <returns>The operation; null after a dry run.</returns>
+    public static Task<JsonNode?> StartAsync(Session session, string cluster, string kind, JsonObject body)
+    {
+        var request = body.DeepClone();
+        request["kind"] = kind;
+        return RunAsync(session, () => PlanAsync(session, cluster, "/actions/plan", request, since: "0.3.0"),
+            query => new(HttpMethod.Post, $"{cluster}/actions/{kind}{query}") { Json = body },
+            shown => session.Approval.ObtainAsync(shown, impact => IsNamed(kind, body, impact), mayAsk: kind != OperationKind.Cleanup));
+    }
+
+    /// <inheritdoc cref="StartAsync"/>
+    public static Task<JsonNode?> CancelAsync(Session session, string cluster, Guid operation) =>
+        RunAsync(session, () => PlanAsync(session, cluster, $"/operations/{operation}/cancel/plan", request: null, since: "0.4.0"),
+            query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), shown =>
+            {
+                // It only warns: during a question or a pause, the rollout would go on to the owners.
+                session.Approval.Enforce(shown);
+                Approval.PrintImpacts(shown);
+                return Task.CompletedTask;
+            });
+
+    private static async Task<JsonNode?> RunAsync(
+        Session session, Func<Task<ShownPlan?>> plan, Func<string, PortalRequest> request, Func<ShownPlan, Task> approve)
+    {
+        if (session.Args.GetValue(Flags.DryRun) && await plan() is { } shown)
+        {
+            session.Printer.Print(shown.Json, () => PlanView.Lines(shown, session.ShowsAllWarnings));
+            Warn(session, shown.Plan);
+            session.Approval.Check(shown);
+            return null;
+        }
+
+        return (await Consent.SendAsync(session, _ => AnnounceAsync(), request)).Json;
+
+        async Task<ShownPlan?> AnnounceAsync()
+        {
+            if (await plan() is not { } forecast)
+                return null;
+            foreach (var note in forecast.Plan.Notes)
+                Terminal.Note("Note: " + note);
+            Warn(session, forecast.Plan);
+            await approve(forecast);
+            return forecast;
+        }
+    }
+
+    private static void Warn(Session session, TopologyPlan plan)
+    {
+        foreach (var line in PlanView.Warnings(plan, session.ShowsAllWarnings))
+            Terminal.Note(line);
+    }
+
+    private static bool IsNamed(string kind, JsonObject body, Impact impact) => (kind, impact.Effect) switch
+    {
+        (OperationKind.Standby, ImpactEffect.Move) => impact.From == (string?)body["node"],
+        (OperationKind.OutOfService, ImpactEffect.Move or ImpactEffect.NoFailover) => true,
+        (OperationKind.InService, ImpactEffect.Move) => impact.To == (string?)body["node"],
+        (OperationKind.Fence, ImpactEffect.Move) => impact.From == (string?)body["target"],
+        (OperationKind.Move, ImpactEffect.Move) => impact.Group == (string?)body["group"] && impact.To == (string?)body["target"],
+        (OperationKind.Restart, ImpactEffect.Restart) => impact.Group == (string?)body["group"],
+        (OperationKind.Standby or OperationKind.Maintenance or OperationKind.Fence, ImpactEffect.NoFailover) => true,
+        _ => false,
+    };
+
+    /// <summary>By a route of its own, because an older portal ignores dryRun and would carry the action out.</summary>
+    /// <returns>Null: there is no plan, and the command needs none.</returns>
+    /// <param name="since">The first release with that route.</param>
+    private static async Task<ShownPlan?> PlanAsync(Session session, string cluster, string route, JsonNode? request, string since)
+    {
+        var needsPlan = session.Args.GetValue(Flags.DryRun) ? "--dry-run" : session.Approval.IsStrict ? "--allow" : null;
+        try
+        {
+            return ShownPlan.Of(await session.Portal.PostAsync(cluster + route, request)).WithObstacles();
+        }
+        catch (CliException e) when (e.Code == ExitCode.NotFound)
+        {
+            await session.Portal.GetAsync(cluster); // fails if it is the cluster that is missing
+            if (needsPlan is not null)
+                throw ShownPlan.TooOld(needsPlan, since);
+            Terminal.Note("warning: This portal is too old to predict what the action interrupts.");
+        }
+        catch (CliException e) when (e.Status == InternalError && needsPlan is null)
+        {
+            Terminal.Note($"warning: The portal cannot predict what this interrupts. {e.Message}");
+        }
+
+        return null;
+    }
+}

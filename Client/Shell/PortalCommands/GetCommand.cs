@@ -1,0 +1,96 @@
+using System.CommandLine;
+using ClusterPortal.Client.Shell.Portal;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Shell.PortalCommands;
+
+internal static class GetCommand
+{
+    public static IEnumerable<Command> OnlyOfPortal() =>
+    [
+        OfPortal("clusters", "List the clusters, the least healthy first.", Listing.Clusters),
+        Session.Run(new Command("ipvs", "List the real servers in each director's IPVS table."), IpvsAsync),
+        OfCluster("drift", "List the nodes that differ from the topology.", new("node", "revision", "declared", "table", "warnings")),
+        OfCluster("operations", "List the operations, newest first.",
+            new("id", "started=startedAt", "state", "kind", "subject", "by"), most: 200),
+        OfCluster("drills", "List the ready-made drills for this cluster.", new("name", "steps")),
+        OfPortal("users", "List the users.", new("name", "role", "clusters", "signed-in=lastSignIn")),
+        OfPortal("tokens", "List the API tokens, without their secrets.",
+            new("id", "name", "role", "clusters", "expires=expiresAt", "used=lastUsed")),
+        OfPortal("enrollment-tokens", "List the enrolment tokens, without their secrets.",
+            new("cluster", "node", "kind", "expires=expiresAt", "used-by=usedFor", "machines", "id")),
+        OfPortal("audit", "Show the audit log, newest first.",
+            new("at", "who", "address", "what", "cluster", "result", "detail"), most: 1_000),
+    ];
+
+    public static async Task RunAsync(Session session, string list)
+    {
+        var (cluster, portal, printer) = (await session.ClusterAsync(), session.Portal, session.Printer);
+        switch (list)
+        {
+            case GetVerb.Topology:
+                var topology = await portal.GetAsync(cluster + "/topology");
+                printer.Print(topology, () => YamlText.Lines(topology));
+                break;
+            case GetVerb.Failovers:
+                var failovers = (await portal.GetAsync(cluster + "/status"))["failovers"]?.AsArray() ?? [];
+                printer.Print(failovers, () => FailoverView.Lines(failovers.Select(CliJson.Read<FailoverStory>)));
+                break;
+            case GetVerb.Readiness:
+                var readiness = await portal.GetAsync(cluster + "/readiness");
+                printer.Print(readiness, () => FailoverView.Lines(CliJson.Read<FailoverReadiness>(readiness)));
+                break;
+            case GetVerb.Revisions:
+                var limit = session.Args.GetValue(GetVerb.RevisionLimit) ?? GetVerb.UsualLimit;
+                var rows = await portal.GetAsync($"{cluster}/revisions{PortalRequest.Query(("limit", limit))}");
+                printer.Print(rows, () => new Listing("revision=number", "at", "by", "changes", "reason=why").Lines(rows.AsArray()));
+                break;
+            case GetVerb.Diff:
+                GetVerb.PrintDiff(await portal.GetAsync($"{cluster}/revisions/{session.Args.GetValue(GetVerb.Revision)}/diff"), printer);
+                break;
+            default:
+                var status = await portal.SendAsync(new(HttpMethod.Get, cluster + "/status"));
+                GetVerb.Named(list).Print(StatusCommand.ViewOf(session, status), printer);
+                break;
+        }
+    }
+
+    private static Command OfPortal(string name, string description, Listing listing, int? most = null) =>
+        List(new Command(name, description), listing, most, _ => Task.FromResult(name));
+
+    private static Command OfCluster(string name, string description, Listing listing, int? most = null) =>
+        List(new Command(name, description), listing, most, async session => $"{await session.ClusterAsync()}/{name}");
+
+    /// <param name="most">The portal's largest page; null: the list is not paged.</param>
+    private static Command List(Command command, Listing listing, int? most, Func<Session, Task<string>> path)
+    {
+        var limit = GetVerb.Limit(most ?? 0);
+        if (most is not null)
+            command.Add(limit);
+        return Session.Run(command, async session =>
+        {
+            var query = most is null ? "" : PortalRequest.Query(("limit", session.Args.GetValue(limit) ?? GetVerb.UsualLimit));
+            var rows = await session.Portal.GetAsync(await path(session) + query);
+            session.Printer.Print(rows, () => listing.Lines(rows.AsArray()));
+        });
+    }
+
+    private static async Task IpvsAsync(Session session)
+    {
+        var directors = await session.Portal.GetAsync(await session.ClusterAsync() + "/ipvs");
+        session.Printer.Print(directors, () => Table.Of(
+            ["NODE", "PROTOCOL", "SERVICE", "SERVER", "FORWARD", "WEIGHT", "ACTIVE", "INACTIVE"],
+            from director in directors.AsArray()
+            from service in director?["table"]?["services"]?.AsArray() ?? []
+            from server in (service?["destinations"]?.AsArray() ?? []).DefaultIfEmpty()
+            select new[]
+            {
+                $"{director?["node"]}{((bool?)director?["connected"] == true ? "" : "(stale)")}",
+                $"{service?["protocol"]}", $"{service?["local"]}", $"{server?["remote"]}", $"{server?["forward"]}",
+                $"{server?["weight"]}", $"{server?["activeConnections"]}", $"{server?["inactiveConnections"]}",
+            }));
+    }
+}

@@ -1,0 +1,83 @@
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Shell.PortalCommands;
+
+internal static class RollbackCommand
+{
+    private const int PreconditionRequired = 428;
+
+    public static async Task RunAsync(Session session, long? revision)
+    {
+        var path = await session.ClusterAsync();
+        var current = await session.Portal.SendAsync(new(HttpMethod.Get, path));
+        revision ??= (await session.Portal.GetAsync($"{path}/revisions?before={current.Json["revision"]}&limit=1")).AsArray() is [{ } last]
+            ? (long?)last["number"] : throw new CliException(ExitCode.NotFound, "The cluster has no earlier revision.");
+        var (route, name) = ($"{path}/revisions/{revision}/rollback", $"{current.Json["name"]}");
+        var forecast = await PlanAsync(session, route);
+        if (forecast?.Plan is { } plan && TopologyRules.Forbid(plan.Problems))
+        {
+            throw new CliException(ExitCode.Invalid, $"Revision {revision} is no longer a valid topology. Nothing was changed.")
+            {
+                Details = [.. PlanView.Warnings(plan, withStanding: true)],
+            };
+        }
+
+        if (forecast is not null && session.Args.GetValue(Flags.DryRun))
+        {
+            TopologyCommands.Show(session, forecast, $"No changes: {name} matches revision {revision}.");
+            return;
+        }
+
+        var isTrial = session.Args.GetValue(Flags.Trial) && forecast?.Plan.Changes.Count > 0;
+        var service = await ServiceCheck.BeforeAsync(session, path);
+        var saved = await Consent.SendAsync(session, async isAgain =>
+        {
+            var shown = forecast = isAgain ? await PlanAsync(session, route) ?? forecast : forecast;
+            if (shown is not null)
+                await TopologyCommands.AnnounceAsync(session, shown, Terminal.Note);
+            return shown;
+        }, query => new(HttpMethod.Post, route + query)
+        {
+            Headers = [("If-Match", current.ETag), ("X-Change-Reason", session.Args.GetValue(Flags.Reason))],
+        }, isTrial);
+        Session.BasesOf(current).ForgetApplied();
+        if (isTrial)
+        {
+            await Operations.FollowAsync(session, path, saved.Json);
+            return;
+        }
+
+        await VoterChange.AwaitAsync(session, path, (long?)saved.Json["number"] ?? 0, forecast?.Plan.Changes ?? []);
+        TopologyCommands.Report(session, name, saved.ETag == current.ETag ? "unchanged" : "changed", saved.Json["number"]);
+        await service.ConfirmAsync(forecast?.Plan, (long?)saved.Json["number"] ?? 0);
+    }
+
+    /// <summary>Sent without If-Match, so that a portal before 0.3.0, which ignores dryRun, refuses it and does not roll back.</summary>
+    /// <returns>Null: there is no plan, and the command needs none.</returns>
+    private static async Task<ShownPlan?> PlanAsync(Session session, string route)
+    {
+        var needsPlan = session.Args.GetValue(Flags.DryRun) ? "--dry-run"
+            : session.Args.GetValue(Flags.Trial) ? "--trial"
+            : session.Approval.IsStrict ? "--allow" : null;
+        try
+        {
+            return ShownPlan.Of(await session.Portal.PostAsync(route + "?dryRun=true", body: null));
+        }
+        catch (CliException e) when (e.Status == PreconditionRequired)
+        {
+            if (needsPlan is not null)
+                throw ShownPlan.TooOld(needsPlan);
+            Terminal.Note("warning: This portal is too old to predict what a rollback interrupts, or to store its reason.");
+        }
+        catch (CliException e) when (e.Code == ExitCode.Failed && needsPlan is null)
+        {
+            Terminal.Note($"warning: The portal cannot predict what this interrupts. {e.Message}");
+        }
+
+        return null;
+    }
+}

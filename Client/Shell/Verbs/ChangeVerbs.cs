@@ -1,0 +1,41 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+
+namespace ClusterPortal.Client.Shell.Verbs;
+
+/// <summary>What the commands that change the topology have in common.</summary>
+internal static class ChangeVerbs
+{
+    public static readonly Argument<long?> RollbackRevision = new("revision")
+    {
+        Description = "The revision to restore; \"get revisions\" lists them. Default: the previous one.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    public static Command Plan() => new("plan", "Validate a topology file and show what apply would stop, restart, move and change.")
+    {
+        Flags.File, Flags.CheckPlan, Flags.Allow, Flags.AllWarnings,
+    };
+
+    public static Command Apply() => WithOptions(
+        new("apply", "Change a cluster to match a topology file. A portal also creates it. An unchanged file changes nothing.")
+        {
+            Flags.File,
+        });
+
+    public static Command Rollback() => WithOptions(new("rollback", "Restore an earlier topology as a new revision.") { RollbackRevision });
+
+    public static Command WithOptions(Command command)
+    {
+        Option[] options =
+        [
+            Flags.DryRun, Flags.Trial, Flags.Reason, Flags.Yes, Flags.Allow, Flags.AllWarnings, Flags.NoWait, Flags.Timeout, Flags.Without,
+        ];
+        Array.ForEach(options, command.Add);
+        return command;
+    }
+
+    /// <param name="result">created, changed or unchanged.</param>
+    public static JsonObject Result(string cluster, string result, JsonNode? revision) =>
+        new() { ["cluster"] = cluster, ["result"] = result, ["revision"] = revision };
+}

@@ -1,0 +1,31 @@
+using System.CommandLine;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Shell.Verbs;
+
+/// <summary>The arguments of <c>drill</c>. A portal runs presets and any cut; a node cuts only its own links.</summary>
+internal static class DrillVerb
+{
+    public const int UsualSeconds = 15;
+
+    public static readonly Argument<string?> PresetOrSeconds = new("preset|seconds")
+    {
+        Description = "A drill from \"get drills\". On a node: the duration, at most 600 seconds; 0 ends a drill.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    public static readonly Argument<string[]> Nodes = new("nodes")
+    {
+        Description = "On a node: the nodes whose heartbeats it drops.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    public static readonly Option<int?> Seconds =
+        Flags.Number("--seconds", "seconds", 300, $"How long each step lasts. Default: the preset's time, or {UsualSeconds}.");
+
+    public static Command Build() =>
+        new(OperationKind.Drill, "Drop real heartbeats for a limited time. A portal compares the outcome with its prediction.")
+        {
+            PresetOrSeconds, Nodes, PreviewVerb.CutOption, PreviewVerb.OneWayOption, Seconds, Flags.Reason, Flags.NoWait, Flags.Timeout,
+        };
+}

@@ -1,0 +1,33 @@
+namespace ClusterPortal.Client.Shell.Verbs;
+
+/// <summary>Carries out one run of a shared command: through a portal, or through the agent of this node.</summary>
+internal interface IBackEnd
+{
+    /// <returns>The exit code.</returns>
+    Task<int> StatusAsync();
+
+    Task EventsAsync();
+
+    Task GetAsync(string list);
+
+    Task ConnectionsAsync();
+
+    Task PreviewAsync();
+
+    Task ReportAsync();
+
+    Task ExportAsync();
+
+    Task PlanAsync();
+
+    Task ApplyAsync();
+
+    Task EditAsync(EditVerb verb);
+
+    Task RollbackAsync();
+
+    /// <returns>The exit code.</returns>
+    Task<int> ActAsync(ActionVerb verb);
+
+    Task DrillAsync();
+}
