@@ -23,11 +23,11 @@ public sealed class OwnServiceTests(ITestOutputHelper output)
     [RootFact]
     public Task A_node_takes_itself_out_of_service_and_changes_nothing_else() => RealCluster.TellAsync(output, async cluster =>
     {
-        var (state, route) = (cluster.StateOf(A), $"api/v1/clusters/{cluster.Topology.Name}");
+        var (state, route) = (cluster.StateOf(A), $"/api/v1/clusters/{cluster.Topology.Name}");
         Assert.Contains("a can be switched off", await RunAsync(0, state, "out-of-service", "-m", "new memory"), StringComparison.Ordinal);
         Assert.False(cluster.Job.Runs(A));
         Assert.EndsWith("in-service a: done\n", await RunAsync(0, state, "in-service", "a"), StringComparison.Ordinal);
-        var audit = (await cluster.Api.GetFromJsonAsync<JsonArray>("api/v1/audit"))!;
+        var audit = (await cluster.Api.GetFromJsonAsync<JsonArray>("/api/v1/audit"))!;
         Assert.Contains(audit, entry => $"{entry!["who"]}" == "node a" && $"{entry["detail"]}".Contains("new memory", StringComparison.Ordinal));
 
         Assert.Contains("a may take only itself", await RunAsync(1, state, "out-of-service", "b"), StringComparison.Ordinal);
