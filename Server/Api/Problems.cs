@@ -59,7 +59,7 @@ public static class Problems
         }
 
         if (problem.Status == StatusCodes.Status401Unauthorized)
-            context.HttpContext.Response.Headers.WWWAuthenticate = "Bearer"; // RFC 9110, 15.5.2
+            context.HttpContext.Response.Headers.TryAdd("WWW-Authenticate", "Bearer"); // RFC 9110, 15.5.2
         if (problem.Type is { } type && type.StartsWith(Root, StringComparison.Ordinal))
             return;
         var word = WordOf(problem.Status ?? context.HttpContext.Response.StatusCode);

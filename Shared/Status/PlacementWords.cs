@@ -71,12 +71,12 @@ public static class PlacementWords
         return Sentence.Text($"{plan.Group} will not fail over by itself if {nodes} fails: {why}");
     }
 
-    /// <param name="throughPortal">Name the commands of <c>clusterportal</c>, not those of <c>clusterportal-agent</c>.</param>
+    /// <param name="throughPortal">The reader has asked a portal, and not a node.</param>
     public static string Remedy(PlacementReport plan, RemedyReport remedy, bool throughPortal)
     {
         ArgumentNullException.ThrowIfNull(plan);
         ArgumentNullException.ThrowIfNull(remedy);
-        var (node, program) = (remedy.Node ?? "", throughPortal ? "clusterportal" : "clusterportal-agent");
+        var (node, program) = (remedy.Node ?? "", "clusterportal");
         var isRetried = plan.WaitingFor == WaitReasons.NoCandidate && plan.Candidates.Any(c => c.Reason == "failed");
         var advice = PlacementRemedies.For(remedy, plan.Group);
         return Sentence.Text(remedy.Action switch
@@ -85,9 +85,17 @@ public static class PlacementWords
             OperationKind.Cleanup => WithCommand(advice, program, remedy.Action, remedy.Group ?? plan.Group),
             OperationKind.ConfirmFenced => WithCommand(PlacementRemedies.ConfirmOff(node), program, remedy.Action, node),
             OperationKind.Online when !throughPortal => $"{advice} Run on {node}: clusterportal-agent online",
-            OperationKind.Online or OperationKind.EndMaintenance => WithCommand(advice, "clusterportal", remedy.Action, node),
+            OperationKind.Online or OperationKind.EndMaintenance => WithCommand(advice, program, remedy.Action, node),
             _ => advice,
         });
+    }
+
+    /// <summary>The plan's remedies, with one for all nodes whose conditions fail.</summary>
+    internal static IEnumerable<RemedyReport> Remedies(PlacementReport plan)
+    {
+        var fixes = plan.Remedies.Where(remedy => remedy.Action == "fix-condition").ToList();
+        var nodes = string.Join(", ", fixes.Select(fix => fix.Node));
+        return plan.Remedies.Except(fixes.Skip(1)).Select(remedy => fixes.Contains(remedy) ? remedy with { Node = nodes } : remedy);
     }
 
     private static Sentence LostCopies(PlacementReport plan) =>

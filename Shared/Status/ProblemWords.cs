@@ -28,11 +28,11 @@ public static class ProblemWords
     }
 
     /// <summary>The remedy, with the command for its action.</summary>
-    /// <param name="throughPortal">Name the commands of <c>clusterportal</c>, not those of <c>clusterportal-agent</c>.</param>
+    /// <param name="throughPortal">The reader has asked a portal, and not a node.</param>
     public static string Remedy(ClusterProblem problem, bool throughPortal)
     {
         ArgumentNullException.ThrowIfNull(problem);
-        var program = throughPortal ? "clusterportal" : "clusterportal-agent";
+        const string program = "clusterportal";
         return problem.Remedy.Message + problem.Remedy.Action switch
         {
             { Kind: OperationKind.Move, Target: null } action => $" Run: {program} release {action.Group}",

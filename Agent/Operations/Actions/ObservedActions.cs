@@ -12,10 +12,12 @@ internal static class ObservedActions
 
     public static bool ClearsMachine(string kind) => kind is OperationKind.Standby or OperationKind.OutOfService or OperationKind.Drain;
 
-    /// <summary>The action is still accepted, because it may prepare the take-over.</summary>
+    /// <summary>The action is still accepted, because it may prepare the take-over. It has nothing to wait for.</summary>
     public static ActionPlan WithWarning(ActionPlan plan) => plan with
     {
         Note = NoEffect,
+        WaitsFor = _ => null,
+        Findings = _ => [],
         Shortfall = _ => NoEffect,
         Afterwards = (now, hasFailed) => plan.Afterwards(now, hasFailed) is { } next ? WithWarning(next) : null,
     };

@@ -39,11 +39,13 @@ public sealed class ReadinessCheck
     {
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(topology);
-        status = status.WithoutWatch();
         // The simulation starts whatever may start, but a group that every node reports as stopped is not protected by that.
         var view = ClusterView.Of(status);
         var allReport = view.Reports.Count == status.Nodes.Count;
-        return new ReadinessCheck(status, topology, mostSteps).Run(g => allReport && view.OwnerOf(g.Name) is null, cancellationToken);
+        return new ReadinessCheck(status.WithoutWatch(), topology, mostSteps).Run(IsStopped, cancellationToken);
+
+        bool IsStopped(Group group) => allReport && view.OwnerOf(group.Name) is null
+            && (!view.IsObserved || (view.Group(group.Name) is { } watched && Watching.SeesAll(view, watched)));
     }
 
     /// <summary>For the cluster as it would be after a change.</summary>

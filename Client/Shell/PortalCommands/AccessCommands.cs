@@ -23,7 +23,7 @@ internal static class AccessCommands
 
     private static readonly Option<string> SecretFile = new("--secret-file")
     {
-        Description = "A new file for the result, with mode 0600. Tokens are never printed.",
+        Description = "A new file for the result, with mode 0600; - is standard output.",
         HelpName = "file",
         Required = true,
     };
@@ -167,14 +167,19 @@ internal static class AccessCommands
     private static async Task CreateAsync(Session session, string path, string member, JsonObject body)
     {
         var target = session.Args.GetRequiredValue(SecretFile);
+        if (target == LocalFiles.StandardInput)
+        {
+            Terminal.Lines(ContentOf(await session.Portal.PostAsync(path, body), member).Split('\n'));
+            return;
+        }
+
         JsonNode? created = null;
         await using (var file = LocalFiles.CreatePrivate(target))
         {
             try
             {
                 created = await session.Portal.PostAsync(path, body);
-                var content = member == "command" ? created["script"] ?? created[member] : created[member]; // older portals have no script
-                await file.WriteLineAsync((string?)content ?? throw new JsonException($"It has no {member}."));
+                await file.WriteLineAsync(ContentOf(created, member));
             }
             finally
             {
@@ -186,6 +191,12 @@ internal static class AccessCommands
         var where = body["machines"] is { } machines ? $"on up to {machines} machines, within an hour" : "on the node as root";
         session.Printer.Print(created["token"] ?? new JsonObject(), () =>
             [member == "command" ? $"The command is in {target}. Run it {where}." : $"The token is in {target}."]);
+    }
+
+    private static string ContentOf(JsonNode created, string member)
+    {
+        var content = member == "command" ? created["script"] ?? created[member] : created[member]; // older portals have no script
+        return (string?)content ?? throw new JsonException($"It has no {member}.");
     }
 
     private static async Task DeleteAsync(Session session, string path, string query) =>

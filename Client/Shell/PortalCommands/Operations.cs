@@ -70,7 +70,9 @@ internal static class Operations
         {
             var operation = CliJson.Read<ClusterOperation>(json);
             var resume = session.Continues = session.Node is null ? Continuation(cluster, operation) : "The operation continues.";
-            ShowProgress(operation, shown, began.Elapsed);
+            var hasFailed = operation is { EndedAt: not null, State: not OperationState.Done };
+            if (hasFailed || began.Elapsed > Confirmation.QuietFor)
+                ShowProgress(operation, shown, began.Elapsed);
             if (operation.EndedAt is not null)
                 return json;
             if (began.Elapsed.TotalSeconds >= session.Args.GetValue(Flags.Timeout))

@@ -22,7 +22,7 @@ internal sealed record TestAlert(JsonNode Answer, string Outcome)
         var recipients = Count(settings?["mail"]) + Count(settings?["webhooks"]) + Count(defaults);
         var answer = await session.Portal.PostAsync(cluster + "/alerts/test", new JsonObject());
         if (recipients == 0)
-            return new(answer, "No test was sent, because the cluster has no recipient. Add one with: edit --add /alerts/webhooks=URL");
+            return new(answer, "No test was sent, because the cluster has no recipient. Add one with: clusterportal add webhook URL");
 
         var tests = Deliveries(answer).Take(recipients).ToList();
         var waiting = Stopwatch.StartNew();

@@ -182,7 +182,7 @@ internal static class TopologyCommands
         {
             throw new CliException(ExitCode.Invalid, $"{file.Path} is not a valid topology. Nothing was changed.")
             {
-                Details = [.. PlanView.Warnings(forecast.Plan, session.ShowsAllWarnings, file.Describe)],
+                Details = [.. forecast.Plan.Problems.Where(problem => problem.Severity == "error").Select(file.Describe)],
             };
         }
 

@@ -38,15 +38,12 @@ internal static class PlanView
         .. plan.Notes.Select(note => "Note: " + note),
     ];
 
-    /// <summary>The new warnings, and then the standing ones or their number.</summary>
+    /// <summary>The new warnings, and on request the standing ones.</summary>
     public static IEnumerable<string> Warnings(TopologyPlan plan, bool withStanding, Func<ValidationProblem, string>? describe = null)
     {
         describe ??= problem => $"{problem.Severity}: {(problem.Pointer.Length > 0 ? problem.Pointer + ": " : "")}{problem.Message}";
-        var standing = plan.Problems.Where(problem => problem.Standing == true).ToList();
-        var count = standing.Count + Risks(plan).Count(risk => risk.Standing == true);
-        IEnumerable<string> rest = withStanding ? standing.Select(problem => describe(problem) + " (standing)")
-            : count > 0 ? [$"Warnings and risks that the cluster has already: {count}. --all-warnings shows them."]
-            : [];
+        var standing = plan.Problems.Where(problem => withStanding && problem.Standing == true);
+        var rest = standing.Select(problem => describe(problem) + " (standing)");
         return plan.Problems.Where(problem => problem.Standing != true).Select(describe).Concat(rest);
     }
 

@@ -49,7 +49,7 @@ internal sealed partial class StatusView
         var title = move is null ? Wording.Title(Verdict) : Wording.Title(move);
         yield return $"Cluster {_status.Cluster.Name}, revision {_status.Cluster.Revision}: {title}";
         var state = move is null ? Wording.Sentence(Verdict) : $"Clients may get no answer until group {move.Group} has moved.";
-        yield return Wording.CauseFirst(_view, state);
+        yield return Wording.CauseFirst(_view, state) + Wording.Survivors(_view);
         if (_view is { IsObserved: false, Quorum: { } quorum })
         {
             yield return $"Quorum: {(quorum.Quorate ? "yes" : "NO")} ({quorum.Votes} of {quorum.VotesTotal} votes, "
@@ -66,6 +66,7 @@ internal sealed partial class StatusView
             Section("Copies:", [.. CopyWords.Copies(_view)]),
             Section("Attributes:", [.. CopyWords.Attributes(_view)]),
             Section("Problems:", [.. ProblemLines()], mostLines: 6 * MostRows),
+            Section("Failing conditions check:", [.. Wording.FailingTargets(_view)]),
             Section("Failback:", [.. Plans().Select(plan => PlacementWords.Failback(plan, _view.Reports)).OfType<string>()]),
             Section("Failover risks:", [.. Plans().Select(PlacementWords.Risk).OfType<string>()]),
             Section("Host names:", [.. _status.Nodes.SelectMany(node => (node.Report?.Preflight ?? [])
@@ -202,6 +203,6 @@ internal sealed partial class StatusView
     [
         .. plan.Candidates.Where(_ => plan.WaitingFor == WaitReasons.NoCandidate)
             .Select(c => $"  {c.Node}: {Wording.Reason(c.Reason)} {c.Condition}".TrimEnd()),
-        .. plan.Remedies.Select(remedy => RemedyLine(PlacementWords.Remedy(plan, remedy, throughPortal: true))),
+        .. PlacementWords.Remedies(plan).Select(remedy => RemedyLine(PlacementWords.Remedy(plan, remedy, throughPortal: true))),
     ];
 }

@@ -3,6 +3,7 @@ using System.Resources;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Views;
 
@@ -42,6 +43,25 @@ internal static class Wording
             return state;
         return cause.Before(cause.RepeatsVerdict ? "" : state).ReplaceLineEndings(" ");
     }
+
+    /// <summary>After the loss of a node, where the VIPs are now. It follows the verdict's sentence, and is empty for any other.</summary>
+    public static string Survivors(ClusterView view)
+    {
+        const int mostNamed = 4;
+        var held = view.Groups.SelectMany(group => group.Addresses).Where(vip => view.HoldersOf(vip).Any()).ToList();
+        if (view.Verdict.Word != VerdictWord.NodeLost || view.LeadingMove is not null || held.Count is 0 or > mostNamed)
+            return "";
+        return string.Concat(held.Select(vip => $" {vip} is on {string.Join(", ", view.HoldersOf(vip))}."));
+    }
+
+    /// <summary>The URL that each failing condition asks. Its query is left out, because that may hold a secret.</summary>
+    public static IEnumerable<string> FailingTargets(ClusterView view) =>
+        from problem in view.Problems
+        where problem.Code == ProblemCode.ConditionFailed
+        from condition in view.Group(problem.Data["group"])?.Declared.Conditions ?? []
+        let url = condition.Name == problem.Data["condition"] ? UrlOf(condition) : null
+        where url is not null
+        select $"{problem.Data["group"]} {condition.Name}: {url}";
 
     public static string Outcome(ClientOutcome one) =>
         $"{one.Seen.Service ?? one.Seen.Address} {ServedView.Word(one.State)}: {one.Message}"
@@ -88,6 +108,15 @@ internal static class Wording
         if (data.TryGetValue("more", out var more) && data.TryGetValue("address", out var first))
             data["address"] = $"{first} (+{more})";
         return Say("Event_" + happened.Kind, variant, data);
+    }
+
+    private static string? UrlOf(NodeCondition condition)
+    {
+        if (condition is not PortCondition { Address: var address, Port: var port })
+            return null;
+        var host = FormattableString.Invariant($"{(address.Contains(':', StringComparison.Ordinal) ? $"[{address}]" : address)}:{port}");
+        return condition is HttpCondition http ? $"{(http.Tls ? "https" : "http")}://{host}/{http.Request.TrimStart('/').Split('?')[0]}"
+            : $"tcp://{host}";
     }
 
     /// <summary>Evidence that is weak for only some VIPs names them, because the others have better.</summary>

@@ -33,7 +33,7 @@ public sealed class OutOfServiceTests : IDisposable
         Assert.Matches("(?s)moves from a to b.*a can be switched off", output);
         Assert.Matches("vip +started +b", Pair.Command(1, "get groups"));
         Assert.Contains("a can be switched off", Pair.Command(2, "out-of-service a"));
-        Assert.Contains("Run: clusterportal-agent in-service a", Pair.Command(2, "status"));
+        Assert.Contains("Run: clusterportal in-service a", Pair.Command(2, "status"));
         Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "out-of-service b", exitCode: 1));
 
         Pair.Kill(1);

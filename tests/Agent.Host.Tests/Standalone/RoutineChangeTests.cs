@@ -166,7 +166,7 @@ public sealed class RoutineChangeTests : IDisposable
     {
         Pair.Form();
         Assert.Contains("maintenance b: done", Pair.Command(1, "maintenance b"));
-        Assert.Contains("Run: clusterportal-agent end-maintenance b", Pair.Command(1, "status"));
+        Assert.Contains("Run: clusterportal end-maintenance b", Pair.Command(1, "status"));
         Pair.Command(2, "end-maintenance");
         Assert.Contains("moves from a to b", Pair.Command(1, "move vip b --dry-run"));
         Assert.Equal(1, Pair.Session(requests: 1));

@@ -147,6 +147,15 @@ public sealed class WatchedClusterTests
         var lastStep = plan.Afterwards(status, false) ?? plan;
         Assert.StartsWith("The agents only observe", $"{plan.Note}", StringComparison.Ordinal);
         Assert.StartsWith("The agents only observe", $"{lastStep.Shortfall(status)}", StringComparison.Ordinal);
+        Assert.All([plan, lastStep], step => Assert.Null(step.WaitsFor(status)));
+        Assert.Empty(lastStep.Findings(status));
+    }
+
+    [Fact]
+    public void Readiness_calls_a_watched_group_stopped_only_if_no_node_runs_it()
+    {
+        Assert.Empty(ReadinessCheck.Of(Calm, Pair).Stopped);
+        Assert.Equal(["vip"], ReadinessCheck.Of(Vacant, Pair).Stopped);
     }
 
     [Fact]

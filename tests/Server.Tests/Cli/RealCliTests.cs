@@ -19,7 +19,6 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         var standby = await _user.RunAsync(0, ["standby", "a", "-m", "new memory"]);
         Assert.Equal("standby a: done\n", standby.Out);
         Assert.Contains("The command \"online a\" undoes this.\n", standby.Errors, StringComparison.Ordinal);
-        Assert.Contains("] a: done", standby.Errors, StringComparison.Ordinal);
         Assert.False(cluster.Job.Runs(1));
         await _user.FailsAsync(7, "10.88.0.50", "standby", "b", "--allow", "interruption");
         Assert.Equal(1, await _user.AnswerAsync("n", "standby", "b"));

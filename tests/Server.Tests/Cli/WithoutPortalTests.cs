@@ -17,7 +17,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
         await MoveToBAsync(cluster);
         cluster.Job.Stick(B);
         Assert.Equal(1, (await UntilAsync(cluster, C, "job failed to stop on b, at resource program", "move", "job", "a")).Code);
-        var blocked = await UntilAsync(cluster, C, "on b, then clear the fail count of job. Command: clusterportal-agent cleanup job", "status");
+        var blocked = await UntilAsync(cluster, C, "on b, then clear the fail count of job. Command: clusterportal cleanup job", "status");
         output.WriteLine(blocked.Out);
         await UntilAsync(cluster, C, "elsewhere   job blocked on b", "status");
         cluster.Job.Repair(B);
@@ -28,7 +28,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
         await MoveToBAsync(cluster);
         Assert.Equal(1, (await UntilAsync(cluster, C, "b is not off: c receives its heartbeats", "confirm-fenced", "b")).Code);
         cluster.KillAgent(B);
-        output.WriteLine((await UntilAsync(cluster, C, "Command: clusterportal-agent confirm-fenced b", "status")).Out);
+        output.WriteLine((await UntilAsync(cluster, C, "Command: clusterportal confirm-fenced b", "status")).Out);
         await ConfirmAsync(cluster);
     });
 

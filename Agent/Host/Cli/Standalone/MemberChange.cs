@@ -62,7 +62,8 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         var printed = Approval.IsStrict && !IsDryRun ? shown with { Objections = [] } : shown; // the refusal lists them
         Print(PlanView.Warnings(shown.Plan, ShowsAllWarnings,
             Source is not null ? null : TopologyFile.Edited(CanonicalJson.Write(Secrets.Hide(draft))).Describe));
-        Print([.. PlanView.Lines(printed, ShowsAllWarnings), .. commit.Warnings(draft)]);
+        var isBrief = Action is not null && !IsDryRun;
+        Print([.. isBrief ? Effects(printed) : PlanView.Lines(printed, ShowsAllWarnings), .. commit.Warnings(draft)]);
         if (IsDryRun)
             return (shown, held.Revision);
         if (!MayStop)
@@ -70,6 +71,14 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         await Approval.ProceedAsync(shown);
         return (shown, await RollOutAsync(commit, draft, status, plan, cancel));
     }
+
+    /// <summary>An action's revision is only its means, so its differences are left to --dry-run.</summary>
+    private IEnumerable<string> Effects(ShownPlan shown) =>
+        ShowsAllWarnings ? PlanView.Lines(shown, withStanding: true) :
+        [
+            .. PlanView.Impacts(shown), .. PlanView.Messages(shown.Plan.LatentImpacts), .. shown.Objections,
+            .. shown.Plan.Notes.Select(note => "Note: " + note),
+        ];
 
     private static void Refuse(string? obstacle)
     {
@@ -98,7 +107,8 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         rollout?.Start(RolloutStart.Of(next, held.Topology, status, plan, Action));
 
         var (stored, late) = commit.Commit(next, draft);
-        Report([$"Revision {next.Number} is on {string.Join(", ", stored)}. status shows the result, and rollback undoes it."]);
+        if (Action is null)
+            Report([$"Revision {next.Number} is on {string.Join(", ", stored)}. status shows the result, and rollback undoes it."]);
         Report(held.Topology.Nodes.Where(old => draft.Nodes.All(node => node.Name != old.Name)).Select(removed =>
             $"{removed.Name} still has the cluster's keys, which give root on every node. Purge the agent's package there."));
         if (rollout is not null)

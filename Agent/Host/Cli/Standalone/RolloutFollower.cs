@@ -111,7 +111,7 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
 
         var problems = IsStepOfAction ? [] : NewProblems(reasons);
         if (_progress.Phase == RolloutPhase.Confirmed)
-            return [Confirmation.Line(ServiceResult.Confirmed), .. problems];
+            return IsStepOfAction ? [] : [Confirmation.Line(ServiceResult.Confirmed), .. problems];
         if (mayCutOff && reasons.Count > 0)
             return Lasting("A member has not answered since the heartbeat paths changed, which risks split-brain. Check the firewalls.");
         string[] unknown = [Confirmation.Line(ServiceResult.Unknown), .. problems];

@@ -86,7 +86,7 @@ internal static class TopologyInput
         var (meant, missing) = TopologySecrets.Restore(draft, stored);
         var problems = missing.Count > 0 ? missing : TopologyRules.CheckChange(meant, stored);
         if (TopologyRules.Forbid(problems))
-            throw Invalid("The topology", problems, file);
+            throw Invalid("The topology", problems.Where(problem => problem.Severity == "error"), file);
         const string unsent = "Only a portal sends mail and webhooks. Until one adopts this cluster, use alerts.command.";
         var hasRecipients = meant.Alerts.Mail.Count + meant.Alerts.Webhooks.Count > 0;
         return (meant, hasRecipients ? [.. problems, new("/alerts", "needs-portal", unsent, "warning")] : problems);

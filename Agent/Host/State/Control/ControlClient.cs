@@ -45,9 +45,15 @@ public static class ControlClient
         {
             throw new AgentException($"You have no permission to use {path}. Run this as root.", ExitCodes.NotRunning);
         }
+        catch (IOException) when (!File.Exists(Path.Combine(stateDirectory, "identity.json")))
+        {
+            throw new AgentException($"This machine is in no cluster: {stateDirectory} holds none. Start with \"clusterportal init\" or "
+                + "\"join\", or use a portal with \"clusterportal login URL\".", ExitCodes.NotRunning);
+        }
         catch (Exception e) when (e is SocketException or IOException or JsonException or ArgumentException)
         {
-            throw new AgentException($"No agent answers at {path} ({e.Message}). Is it running, and is this its state directory?", ExitCodes.NotRunning);
+            throw new AgentException($"No agent answers at {path} ({e.Message}). See: systemctl status clusterportal-agent",
+                ExitCodes.NotRunning);
         }
     }
 }

@@ -22,6 +22,8 @@ internal static class PlacementText
                 $"{condition.Group} {condition.Name} {condition.State.ToString().ToLowerInvariant()}{effect}{detail}");
         }
 
+        foreach (var target in view is null ? [] : Wording.FailingTargets(view))
+            yield return ("target", target);
         foreach (var line in peers.Reports.SelectMany(peer => Elsewhere(peer, view)))
             yield return ("elsewhere", line);
         foreach (var node in peers.Silent)
@@ -40,12 +42,18 @@ internal static class PlacementText
             // That problem has the remedy; the plan knows only of a failing condition.
             var awaitsCopy = reason == WaitReasons.NoCandidate && view!.Problems.Any(problem => problem.Code == NodeWarning.NoCurrentCopy)
                 && view.Group(plan.Group)!.Declared.Resources.Any(resource => resource is PrimaryResource);
-            foreach (var remedy in awaitsCopy ? [] : plan.Remedies)
+            foreach (var remedy in awaitsCopy ? [] : PlacementWords.Remedies(plan))
                 yield return ("remedy", $"{plan.Group}: {PlacementWords.Remedy(plan, remedy, throughPortal: false)}");
         }
     }
 
-    public static string DetailOf(GroupReport group) => Wording.HoldLeft(group) + (group.Error is { } error ? ": " + error : "");
+    private static string DetailOf(GroupReport group) => Wording.HoldLeft(group) + (group.Error is { } error ? ": " + error : "");
+
+    /// <summary>"stopped" alone would read like a fault on a healthy standby.</summary>
+    public static string StateOf(GroupReport group, ClusterView? view) =>
+        group is { State: GroupState.Stopped, Error: null } && view?.Group(group.Group)?.Owners is [_, ..] owners
+            ? $"stopped here, and runs on {string.Join(", ", owners)}"
+            : Wording.State(group) + DetailOf(group);
 
     private static IEnumerable<string> Elsewhere(NodeReport peer, ClusterView? view) =>
     [

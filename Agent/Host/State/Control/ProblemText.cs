@@ -19,7 +19,7 @@ internal static class ProblemText
             view.Problems.FirstOrDefault(p => reason == "group-nowhere" ? p.Code is ProblemCode.GroupDown or ProblemCode.GroupBlocked
             : p.Code == reason && reason is ProblemCode.AgentAway or ProblemCode.RevisionUnknown or ProblemCode.Observing);
         var state = problem?.Message ?? Wording.Sentence(view.Verdict);
-        return $"{Wording.Title(view.Verdict)}. {Wording.CauseFirst(view, state)}";
+        return $"{Wording.Title(view.Verdict)}. {Wording.CauseFirst(view, state)}{Wording.Survivors(view)}";
     }
 
     /// <summary>The remedies that the coordinator names are printed with its plan, and minor warnings with their node.</summary>

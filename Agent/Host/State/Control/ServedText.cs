@@ -11,7 +11,8 @@ internal static class ServedText
 
     public static IEnumerable<(string Name, string Value)> Of(ClusterView view)
     {
-        var all = view.ServedAsShown;
+        // Of a group that runs nowhere, a test can only guess at the cause that the problems name.
+        var all = view.ServedAsShown.Where(one => one.State != ServedState.Unverified || !IsDown(view, one.Group)).ToList();
         foreach (var one in all.OrderBy(ServedView.Rank).Take(MostLines))
         {
             // A test can pass although clients get nothing, as from a database that cannot commit.
@@ -22,4 +23,7 @@ internal static class ServedText
         if (all.Count > MostLines)
             yield return ("clients", $"and {all.Count - MostLines} more");
     }
+
+    private static bool IsDown(ClusterView view, string? group) =>
+        view.Problems.Any(problem => problem.Code == ProblemCode.GroupDown && problem.Subject == group);
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -32,8 +31,10 @@ internal static class StatusText
         foreach (var peer in report.Peers)
             Line(text, "peer", $"{peer.Node} {(peer.Up ? "up" : "DOWN")}  {string.Join(", ", peer.Paths.Select(p => $"{p.Path} {Word(p.State)}"))}");
         foreach (var group in report.Groups)
-            Line(text, "group", $"{group.Group} {Wording.State(group)}{PlacementText.DetailOf(group)}");
-        foreach (var (name, value) in PlacementText.Of(report, peers, view).Concat(view is null ? [] : ProblemText.Of(view)))
+            Line(text, "group", $"{group.Group} {PlacementText.StateOf(group, view)}");
+        var placement = PlacementText.Of(report, peers, view).ToList();
+        var problems = view is null ? [] : ProblemText.Of(view).Where(line => !IsSaid(line, placement));
+        foreach (var (name, value) in placement.Concat(problems))
             Line(text, name, value);
         foreach (var (name, value) in view is null ? [] : ServedText.Of(view).Concat(Copies(view)))
             Line(text, name, value);
@@ -63,6 +64,9 @@ internal static class StatusText
             Line(text, name, value);
         return text.ToString();
     }
+
+    private static bool IsSaid((string Name, string Value) line, List<(string Name, string Value)> earlier) =>
+        line.Name == "remedy" && earlier.Exists(said => said.Name == line.Name && said.Value.EndsWith(line.Value, StringComparison.Ordinal));
 
     private static void Checks(StringBuilder text, NodeReport report)
     {
