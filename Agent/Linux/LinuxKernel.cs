@@ -16,14 +16,15 @@ public sealed class LinuxKernel : IKernel
     private readonly LinuxAnnouncer _announcer;
 
     /// <summary>For the network namespace of the calling thread.</summary>
+    /// <param name="filterIsTaken">Another agent has the VIP filter, so this kernel offers none.</param>
     /// <exception cref="KernelException">No netlink sockets: not even reading would work.</exception>
-    public LinuxKernel()
+    public LinuxKernel(bool filterIsTaken = false)
     {
         var links = new LinuxLinks(_route);
         Links = links;
         Addresses = new LinuxAddresses(_route, links);
         Routes = new LinuxRoutes(_route, links);
-        _gate = new LinuxGate();
+        _gate = new LinuxGate(isTaken: filterIsTaken);
         _ipvs = new LinuxIpvs();
         _announcer = new LinuxAnnouncer(links, Addresses, Settings);
         Tunnels = new LinuxTunnels(_route, links);

@@ -13,6 +13,11 @@ public static class NodeWarning
     /// <remarks>the kernel's words</remarks>
     public const string GateRefused = "gate-refused";
 
+    /// <summary>
+    /// Another agent on this host has <see href="agent.md#two-agents-on-one-host">the VIP filter</see>, so this one runs without it.
+    /// </summary>
+    public const string GateShared = "gate-shared";
+
     /// <summary>The kernel has no IPVS, or the agent may not use it, so the node cannot balance.</summary>
     public const string NoIpvs = "no-ip-vs";
 

@@ -16,6 +16,8 @@ public static class WarningDescriptors
         new(NodeWarning.GateRefused, Warning, WholeNode,
             $"Read the kernel's error in the warning. The agent needs nftables and the capability \"CAP_NET_ADMIN\". The node takes "
             + $"no VIP until this is fixed."),
+        new(NodeWarning.GateShared, Warning, WholeNode,
+            $"Put the VIPs of both agents into one cluster, or give each agent a network namespace of its own. Then restart this agent."),
 
         // The effect is a problem of its own: not-balanced, or a failing condition of the director's group.
         new(NodeWarning.NoIpvs, Info, WholeNode, ProblemRemedies.LoadIpvs),

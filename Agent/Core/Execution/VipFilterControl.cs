@@ -48,11 +48,11 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     /// <summary>The last change was refused: starts fail until it succeeds. Readable from any thread.</summary>
     public Sentence? Trouble => _trouble;
 
-    /// <summary>The VIPs with one owner that a node may hold: where there are directors, only they hold addresses.</summary>
+    /// <summary>The VIPs with one owner that a node may hold: none on a witness, and where there are directors, only there.</summary>
     public static IReadOnlyList<IpResource> VipsOf(ClusterTopology topology, string node)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        return !topology.MayDirect(node) ? []
+        return !topology.MayDirect(node) || IsWitness(topology, node) ? []
             : [.. topology.Groups.SelectMany(g => g.Resources.OfType<IpResource>()).Where(vip => !vip.OnEveryMember)];
     }
 
@@ -62,6 +62,10 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     /// <param name="own">VIPs that are addresses of the host itself. The filter would cut the host off.</param>
     public void Install(ClusterTopology topology, string node, IReadOnlySet<IPAddress>? own = null)
     {
+        ArgumentNullException.ThrowIfNull(topology);
+
+        // A witness often shares its host with another cluster's agent, and a filter that it finds is that agent's.
+        _removed |= _held.Count == 0 && IsWitness(topology, node);
         _retired.UnionWith(_held.Keys);
         foreach (var resource in VipsOf(topology, node))
         {
@@ -226,6 +230,9 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
         _retired.Clear();
         Apply();
     }
+
+    private static bool IsWitness(ClusterTopology topology, string node) =>
+        topology.Quorum is { Policy: QuorumPolicy.Witness } quorum && quorum.Witness == node;
 
     private string? InterfaceOf(IPAddress address) => _held.GetValueOrDefault(address) ?? _placed.GetValueOrDefault(address);
 

@@ -1,8 +1,6 @@
 using System.CommandLine;
 using System.Net;
-using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
@@ -15,19 +13,21 @@ namespace ClusterPortal.Agent.Host.Cli;
 /// <summary><c>restore-host</c>: what removing the package runs after the agent has stopped.</summary>
 internal static class RestoreHostCommand
 {
+    private const string Description = "After the agent has stopped: remove its VIP filter, IPVS services, loopback VIPs and sysctls.";
+
     public static Command Build()
     {
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("restore-host", "After the agent has stopped: remove its IPVS services, loopback VIPs and sysctls.")
-        {
-            directory,
-        };
+        var command = new Command("restore-host", Description) { directory };
         command.SetAction(parsed =>
         {
             try
             {
-                if (Directory.Exists(parsed.GetRequiredValue(directory)))
-                    Restore(StateDirectory.Open(parsed.GetRequiredValue(directory)));
+                var path = parsed.GetRequiredValue(directory);
+                if (Directory.Exists(path))
+                    Restore(StateDirectory.Open(path));
+                else
+                    RestoreWithoutState(path);
                 return ExitCodes.Ok;
             }
             catch (Exception e) when (e is KernelException or IOException or UnauthorizedAccessException)
@@ -42,18 +42,17 @@ internal static class RestoreHostCommand
     {
         if (IsRunning(state))
             throw new AgentException("The agent is running and would apply its settings again. First: systemctl stop clusterportal-agent");
-        if (new CutOverFile(state).Load().Record is { Observing: true })
+        if (StoredVips.IsObserver(state))
             return; // all that is on the host belongs to the predecessor
         using var kernel = new LinuxKernel();
-        var vips = DeclaredVips(state);
+        var (vips, deadtime) = StoredVips.Of(state);
+        RemoveFilter(kernel, state.Path, deadtime);
         if (ActiveVip(kernel, state, vips) is { } vip)
         {
-            throw new AgentException($"Nothing was changed: the VIP {vip} is on this host, so another program may be serving it. "
-                + "If a killed agent left it there, start and stop the agent, then run this again.");
+            throw new AgentException($"The agent no longer filters any VIP. Its IPVS services, loopback VIPs and sysctls stay, because "
+                + $"the VIP {vip} is on this host and another program may need them. To remove them, run this again when it has left.");
         }
 
-        if (kernel.Gate.Supported)
-            kernel.Gate.Remove();
         kernel.Links.Remove(BgpRouting.RouteDevice);
         kernel.Links.Remove(BgpRouting.ClaimDevice);
         kernel.Links.Remove(BgpRouting.AcceptDevice);
@@ -62,6 +61,19 @@ internal static class RestoreHostCommand
             kernel.Links.Remove(link.Name);
         if (HostRestoration.Run(kernel, state) is { Count: > 0 } refused)
             throw new AgentException($"The host was not fully restored: {string.Join("; ", refused)}. Fix that and run this again.");
+    }
+
+    // A container's filter is in the host's kernel, and outlives the volume.
+    private static void RestoreWithoutState(string path)
+    {
+        using var kernel = new LinuxKernel();
+        RemoveFilter(kernel, path, StoredVips.None.Deadtime);
+    }
+
+    private static void RemoveFilter(LinuxKernel kernel, string path, TimeSpan deadtime)
+    {
+        if (!ExpiredFilter.TryRemove(kernel, path, deadtime))
+            Console.Error.WriteLine("The VIP filter stays, because another agent on this host uses it.");
     }
 
     private static bool IsRunning(StateDirectory state)
@@ -76,12 +88,6 @@ internal static class RestoreHostCommand
             return false;
         }
     }
-
-    private static IReadOnlyList<IpResource> DeclaredVips(StateDirectory state) =>
-        state.ReadIdentity() is { } identity && state.ReadRevision() is { } revision
-            && RevisionAcceptance.Judge(revision, held: null, identity).Topology is { } topology
-            ? VipFilterControl.VipsOf(topology, identity.Node)
-            : [];
 
     private static IPAddress? ActiveVip(LinuxKernel kernel, StateDirectory state, IReadOnlyList<IpResource> declared)
     {

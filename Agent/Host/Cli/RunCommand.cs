@@ -92,7 +92,8 @@ internal static partial class RunCommand
             LogUnprotected(log);
         FeedSystemd(); // after a restart in place, systemd has been counting since the previous program's last beat
         var settings = Prepare(read(), log);
-        using var kernel = new LinuxKernel();
+        using var claim = StoredVips.ClaimFilter(state);
+        using var kernel = new LinuxKernel(filterIsTaken: claim.IsLost);
         PortalLink? link = null;
         MetricsServer? metrics = null;
         await using var daemon = new AgentDaemon(new DaemonParts(state, identity, AgentStart.NewIncarnation(),
@@ -104,6 +105,7 @@ internal static partial class RunCommand
             SeesPredecessors = true,
             ProbesVips = settings.ProbesVips,
             ResetsClients = true,
+            FilterClaim = claim,
             VipClient = () => new LinuxVipClient(),
             Time = time,
             PortalIsAway = () => link is not { Connected: true },

@@ -58,7 +58,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _loop = new(_state, LoopParts(), _vips, _health.Conditions);
         _revisions = new(Memory, _loop, _resources.LeftOvers, Director, _state.Disk, Observer, Follow, log);
         Replacement = new(host.State.Path, host.IncarnationText, _loop, new(_state.Disk, _revisions, Events, Memory, _state.CoreWriter),
-            _state.Board, _vips.Keeper, _resources.Programs, _vips.Filter, Events, _disk, log);
+            _state.Board, _resources.Programs, _vips, Events, _disk, log);
         Shutdown = new(_loop, _revisions, _resources.LeftOvers, _resources.Programs, _state.Board, host.Time);
 
         // The ways in: the control socket, other members, monitoring and the portal.

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Daemon.Succession;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
@@ -17,7 +16,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Lets another process of this agent take over from this one while the groups keep running.</summary>
 internal sealed partial class Replacement(
     string stateDirectory, string incarnation, LoopLifecycle loop, StateWriters writers, ReportBoard board,
-    AddressKeeper keeper, ProgramRunner programs, VipFilterControl gate, EventLog events, DiskWatch disk, ILogger log)
+    ProgramRunner programs, VipsPart vips, EventLog events, DiskWatch disk, ILogger log)
 {
     /// <summary>For a group that is being started or stopped, and for a stand-in that comes up on a busy machine.</summary>
     private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(1);
@@ -128,12 +127,14 @@ internal sealed partial class Replacement(
         _given = true;
         loop.Current?.Dispose();
         // An older version would never renew the filter, and its VIPs would stay blocked. It adds them again behind its own.
-        if (!next.ReplacesFilter && keeper.RemoveAll(LongestRemoval))
-            gate.Remove();
+        if (!next.ReplacesFilter && vips.Keeper.RemoveAll(LongestRemoval))
+            vips.Filter.Remove();
         else if (!next.ReplacesFilter)
             LogFilterStays();
+        if (!next.ReplacesTcx)
+            vips.Kernel.LeaveTcx();
         // This process lives a little longer, and would restore what the next one removes for a new revision.
-        keeper.PassOn();
+        vips.Keeper.PassOn();
         programs.PassOn();
         loop.PassWatchdogOn();
         events.Emit(EventKind.AgentStopped, EventSeverity.Info, ("reason", "replaced"));

@@ -27,6 +27,9 @@ public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, u
     /// <value>The host's sockets and interfaces belong to this agent's kernel, so it resets the clients of VIPs that leave.</value>
     public bool ResetsClients { get; init; }
 
+    /// <value>Null: no other agent can share <see cref="Kernel"/>.</value>
+    public FilterClaim? FilterClaim { get; init; }
+
     /// <value>A new VIP is probed before its first start.</value>
     public bool ProbesVips { get; init; } = true;
 

@@ -43,7 +43,8 @@ internal sealed partial class GateWatch : IDisposable
             try
             {
                 _gate.Repair();
-                if (_filter.Limitation is var limitation && limitation != _limitation && (_limitation = limitation) is not null)
+                var limitation = _filter.Supported ? _filter.Limitation : null;
+                if (limitation != _limitation && (_limitation = limitation) is not null)
                     LogLimited(_limitation);
                 _refusal = null;
                 _end.Token.WaitHandle.WaitOne(VipFilterControl.RepairPause);

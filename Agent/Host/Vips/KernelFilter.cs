@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Gate;
 using ClusterPortal.Shared.Contracts;
@@ -14,6 +15,9 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
 {
     private bool _disobeyed;
 
+    /// <value>Null: no other agent can share this kernel.</value>
+    public FilterClaim? Claim { get; init; }
+
     public bool Supported => gate.Supported;
 
     public bool IsComplete => gate is { Supported: true, Limitation: null } && !_disobeyed;
@@ -22,10 +26,25 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
 
     public void Adopt(IPAddress address, Instant leaseEnd) => gate.Adopt([address], leaseEnd.Ticks);
 
-    public Sentence? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors) =>
-        Try(() => gate.Install(new GatePlan(vips, directors)));
+    public Sentence? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors)
+    {
+        if (Claim?.TryTake() == false)
+            return $"another agent on this host uses it; restart this agent, which then runs without the filter";
+        return Try(() => gate.Install(new GatePlan(vips, directors)));
+    }
 
-    public Sentence? Remove() => Try(gate.Remove);
+    public Sentence? Remove()
+    {
+        if (Claim is { IsHeld: false } && Claim.IsHeldByAnother())
+            return null; // that agent has replaced whatever this one had left
+        var refusal = Try(gate.Remove);
+        if (refusal is null)
+            Claim?.Release();
+        return refusal;
+    }
+
+    /// <inheritdoc cref="IGate.LeaveTcx"/>
+    public void LeaveTcx() => Try(gate.LeaveTcx);
 
     public void KeepAwake(bool isAdding) => _disobeyed |= Try(() => gate.KeepAwake(isAdding)) is not null;
 

@@ -8,11 +8,17 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// <summary>Probes, adds, announces and watches the VIPs, and keeps the VIP filter in the kernel.</summary>
 internal sealed class VipsPart : IReportSource, IDisposable
 {
+    private readonly StatePart _state;
+    private readonly FilterClaim? _claim;
+
     public VipsPart(StatePart state)
     {
         var (host, kernel) = (state.Host, state.Host.Kernel);
         Keeper = new(kernel, state.Lease, state.Events, state.Log<AddressKeeper>());
-        Inheritance = new(new KernelFilter(kernel.Gate, state.Log<KernelFilter>()), kernel, Keeper);
+        _claim = host.FilterClaim;
+        _state = state;
+        Kernel = new(kernel.Gate, state.Log<KernelFilter>()) { Claim = _claim };
+        Inheritance = new(Kernel, kernel, Keeper);
         Filter = new(Inheritance, state.Lease, state.Events);
         var accepted = new AcceptedVips(host.State, state.Memory, state.Disk);
         Pair = new(state, Keeper, accepted);
@@ -34,6 +40,8 @@ internal sealed class VipsPart : IReportSource, IDisposable
     }
 
     public AddressKeeper Keeper { get; }
+
+    public KernelFilter Kernel { get; }
 
     public Inheritance Inheritance { get; }
 
@@ -69,10 +77,15 @@ internal sealed class VipsPart : IReportSource, IDisposable
         Keeper.Dispose();
     }
 
+    private bool MayHoldVips() => _state.Topology() is { } topology && VipFilterControl.VipsOf(topology, _state.Node).Count > 0;
+
     private IEnumerable<string> FilterWarnings()
     {
-        if (!Filter.Supported)
+        var isShared = _claim is { IsLost: true };
+        if (!Filter.Supported && !isShared)
             yield return NodeWarning.NoGate;
+        if (isShared && MayHoldVips())
+            yield return NodeWarning.GateShared;
         if (Filter.Trouble is { } trouble)
             yield return NodeWarning.Of(NodeWarning.GateRefused, $"{trouble}");
     }

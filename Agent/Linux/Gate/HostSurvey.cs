@@ -6,7 +6,7 @@ namespace ClusterPortal.Agent.Linux.Gate;
 
 /// <param name="Silent">It has no neighbours: the loopback, a tunnel, a dummy.</param>
 /// <param name="Port">It belongs to a bridge or bond, through which all of the host's own traffic on it goes.</param>
-internal sealed record HostLink(int Index, string Name, bool Loopback, bool Silent, bool Port, bool Ethernet);
+internal sealed record HostLink(int Index, string Name, bool Loopback, bool Silent, bool Port, bool Ethernet, bool Veth);
 
 /// <summary>What the filter needs to know of the host's interfaces and addresses, read with two dumps.</summary>
 internal sealed class HostSurvey
@@ -74,16 +74,20 @@ internal sealed class HostSurvey
         if (LinkMessage.Read(message) is not { } link)
             return null;
         var port = false;
+        var veth = false;
         foreach (var attribute in message.Attributes(sizeof(LinkHeader)))
         {
             if (attribute.Type != RouteConstants.LinkInfo)
                 continue;
             foreach (var part in attribute.Nested)
+            {
                 port |= part.Type == PortKind && part.Text is "bridge" or "bond" or "team" or "openvswitch";
+                veth |= part.Type == RouteConstants.LinkKind && part.Text == "veth";
+            }
         }
 
         var ethernet = message.Header<LinkHeader>().Type == EthernetType;
-        return new HostLink(link.Index, link.Name, link.Loopback, link.Loopback || link.NoArp, port, ethernet);
+        return new HostLink(link.Index, link.Name, link.Loopback, link.Loopback || link.NoArp, port, ethernet, veth);
     }
 
     private static HostAddress? ReadAddress(NetlinkMessage message) =>

@@ -45,12 +45,20 @@ internal sealed class LinuxGate : IGate, IDisposable
 
     /// <param name="clock">Stands in for <see cref="BootClock.Ticks"/>.</param>
     /// <param name="bpf">False: nftables alone, as where eBPF is refused.</param>
-    public LinuxGate(Func<long>? clock = null, bool bpf = true)
+    /// <param name="tcx">False: tc filters, as before Linux 6.6.</param>
+    /// <param name="isTaken">Another agent has the filter. This one then acts as on a kernel without it.</param>
+    public LinuxGate(Func<long>? clock = null, bool bpf = true, bool tcx = true, bool isTaken = false)
     {
         _clock = clock ?? (() => BootClock.Ticks);
-        _attachments = new GateAttachments(_route);
+        _attachments = new GateAttachments(_route, _clock, tcx);
         _renewer = new NftRenewer(RenewTables);
         _dormancy = new Dormancy(hooked => _plan is not null && Nft.SetHooks(hooked, End));
+        if (isTaken)
+        {
+            _bpfRefusal = "another agent on this host uses it";
+            return;
+        }
+
         try
         {
             var wire = new NetlinkWire(NetlinkConstants.Netfilter, groups: 0);
@@ -234,7 +242,7 @@ internal sealed class LinuxGate : IGate, IDisposable
                 Nft.RemoveFormerTable();
             }
 
-            _attachments.Follow(HostSurvey.Read(_route).Links, programs: null);
+            _attachments.Follow(HostSurvey.Read(_route).Links, homes: [], programs: null);
         }
     }
 
@@ -248,6 +256,16 @@ internal sealed class LinuxGate : IGate, IDisposable
                 RenewTables(); // the last renewal has to last until the next process makes one
                 (_plan, _anyOpen, _removed) = (null, false, false);
             }
+        }
+    }
+
+    public void LeaveTcx()
+    {
+        lock (_hostLock)
+        {
+            _attachments.AvoidTcx();
+            if (_layout.Vips.Count > 0)
+                _attachments.Follow(HostSurvey.Read(_route).Links, Homes(), _bpf);
         }
     }
 
@@ -268,6 +286,7 @@ internal sealed class LinuxGate : IGate, IDisposable
             _socket?.Dispose();
             _route.Dispose();
             _ipsec.Dispose();
+            _attachments.Dispose();
         }
     }
 
@@ -354,7 +373,7 @@ internal sealed class LinuxGate : IGate, IDisposable
         var suffices = false;
         try
         {
-            var changed = _hostStale;
+            var changed = _hostStale || _attachments.AreStale();
             var bared = changed ? FollowHost(null, rewrite: false) : null;
             suffices = EbpfSuffices(changed);
             return bared;
@@ -396,8 +415,9 @@ internal sealed class LinuxGate : IGate, IDisposable
             Apply(plan, host, rewrite); // also by what was known before: any filter is better than none
         }
 
+        _attachments.Notice(host.Links);
         var links = plan is null ? host.Links : FirstLinks(host);
-        var bared = _attachments.Follow(links, _bpf);
+        var bared = _attachments.Follow(links, Homes(), _bpf);
         _hostStale = links.Count < host.Links.Count;
         if (_hostStale)
             _notices!.Wake();
@@ -408,8 +428,13 @@ internal sealed class LinuxGate : IGate, IDisposable
     private List<HostLink> FirstLinks(HostSurvey host)
     {
         const int mostBesideHomes = 16;
+        return [.. Homes().Union(host.Links.Take(mostBesideHomes))];
+    }
+
+    private HashSet<HostLink> Homes()
+    {
         lock (_stateLock)
-            return [.. _layout.Vips.Values.Select(vip => vip.Home).OfType<HostLink>().Union(host.Links.Take(mostBesideHomes))];
+            return [.. _layout.Vips.Values.Select(vip => vip.Home).OfType<HostLink>()];
     }
 
     /// <summary>Brings both layers up to date with a new plan or survey; null keeps the last one.</summary>

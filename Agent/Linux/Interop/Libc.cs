@@ -71,6 +71,10 @@ internal static unsafe partial class Libc
     [LibraryImport(Name, EntryPoint = "mlockall", SetLastError = true)]
     public static partial int LockMemory(int flags);
 
+    /// <summary>setns(2).</summary>
+    [LibraryImport(Name, EntryPoint = "setns", SetLastError = true)]
+    public static partial int SetNamespace(FileDescriptor target, int kind);
+
     /// <summary>socket(2).</summary>
     [LibraryImport(Name, EntryPoint = "socket", SetLastError = true)]
     public static partial FileDescriptor Socket(int family, int type, int protocol);

@@ -79,7 +79,8 @@ public sealed class RoutedVipTests
         Assert.False(AnswersDirectly(cluster, 1));
         cluster.Run(1, "nft list ruleset >" + cluster.PathOf("rules") + "; nft flush ruleset");
         Assert.False(AnswersDirectly(cluster, 1), "the eBPF layer alone lets the VIP through");
-        cluster.Run(1, "nft -f " + cluster.PathOf("rules") + "; tc qdisc del dev eth0 clsact");
+        cluster.Run(1, "nft -f " + cluster.PathOf("rules"));
+        TcxTool.RemoveFilter(cluster.Network.Host(1), "eth0");
         Assert.False(AnswersDirectly(cluster, 1), "nftables alone lets the VIP through");
         cluster.Until(() => AnswersDirectly(cluster, 2), "a direct ping does not reach the owner");
 

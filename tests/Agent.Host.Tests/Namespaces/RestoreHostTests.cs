@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Host.Tests.Namespaces;
 public sealed class RestoreHostTests
 {
     [RootFact]
-    public void Nothing_is_changed_while_the_agent_runs_or_a_VIP_is_on_the_host()
+    public void The_host_is_not_restored_while_the_agent_runs_or_a_VIP_is_on_it()
     {
         using var cluster = new LabCluster(new LabPlan(Hosts: 1, KeepaliveMs: 500, DeadtimeMs: 5_000));
         cluster.WaitForOwner(1);
@@ -18,6 +18,37 @@ public sealed class RestoreHostTests
 
         Run(cluster, 0, "ip", "address", "del", $"{AgentCluster.Vip}/32", "dev", "eth0");
         Assert.Empty(RestoreHost(cluster, exitCode: 0));
+    }
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public void A_killed_agents_filter_goes_although_another_program_has_the_VIP()
+    {
+        using var cluster = KilledOwner();
+        cluster.Run(1, $"ip address flush to {AgentCluster.Vip}; ip address add {AgentCluster.Vip}/32 dev eth0");
+        cluster.WaitForOwner(0);
+        Assert.Contains("no longer filters", RestoreHost(cluster, exitCode: 1), StringComparison.Ordinal);
+        cluster.WaitForOwner(1);
+    }
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public void A_killed_agents_filter_goes_without_its_state_but_only_after_its_VIP()
+    {
+        using var cluster = KilledOwner();
+        Directory.Delete(cluster.StateOf(1), recursive: true);
+        Assert.Empty(RestoreHost(cluster, exitCode: 0));
+        Assert.Empty(cluster.Run(1, $"ip -o address show to {AgentCluster.Vip}; nft list tables"));
+        Run(cluster, 0, "ip", "address", "add", $"{AgentCluster.Vip}/32", "dev", "eth0");
+        cluster.WaitForOwner(1);
+    }
+
+    private static LabCluster KilledOwner()
+    {
+        var cluster = new LabCluster(new LabPlan(Hosts: 1, KeepaliveMs: 500, DeadtimeMs: 5_000));
+        cluster.WaitForOwner(1);
+        cluster.Kill(1);
+        return cluster;
     }
 
     private static string RestoreHost(LabCluster cluster, int exitCode) => Run(cluster, exitCode, Environment.ProcessPath!,

@@ -88,6 +88,7 @@ public sealed class VipFilterTests(ITestOutputHelper output)
         cluster.WaitForOwner(2);
         Assert.True(cluster[1].WaitForExit(TimeSpan.FromMinutes(2)));
         Assert.Equal("table inet mine\n", On(cluster, 1, "nft list tables; tc qdisc show | grep clsact || true"));
+        Assert.Equal(0, TcxTool.CountPrograms(cluster.Network.Host(1), "eth0"));
     }
 
     private static bool FlushAll(LabCluster cluster) =>

@@ -29,9 +29,9 @@ internal sealed class GateBench : IDisposable
         IPAddress.Parse(vip.AddressFamily == AddressFamily.InterNetwork ? "10.99.0.1" : "fd99::1");
 
     /// <summary>As a new process of the agent has it.</summary>
-    public LinuxGate NewGate(bool bpf = true, Func<long>? clock = null)
+    public LinuxGate NewGate(bool bpf = true, Func<long>? clock = null, bool tcx = true)
     {
-        _gates.Add(Hosts.Node.Run(() => new LinuxGate(clock, bpf)));
+        _gates.Add(Hosts.Node.Run(() => new LinuxGate(clock, bpf, tcx)));
         Assert.Null(_gates[^1].Limitation);
         return _gates[^1];
     }

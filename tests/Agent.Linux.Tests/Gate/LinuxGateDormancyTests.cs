@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterPortal.Agent.Linux.Gate;
-using ClusterPortal.Agent.Linux.Interop;
 using ClusterPortal.Agent.Linux.Tests.Contract;
 using ClusterPortal.Agent.Linux.Time;
 using static ClusterPortal.Agent.Linux.Tests.Contract.GateContract;
@@ -9,6 +8,7 @@ using static ClusterPortal.Agent.Linux.Tests.Gate.GateBench;
 namespace ClusterPortal.Agent.Linux.Tests.Gate;
 
 /// <summary>When the inet table has no hooks, and what clients see then. An agent hangs here by calling the filter no more.</summary>
+/// <remarks>The programs are tc filters, which tc(8) can remove. <see cref="LinuxGateNeighbourTests"/> has the cases of tcx.</remarks>
 [Trait("Proves", "safety")]
 [Trait("Suite", "extended")]
 public sealed class LinuxGateDormancyTests : IDisposable
@@ -121,7 +121,7 @@ public sealed class LinuxGateDormancyTests : IDisposable
     public void A_tcx_program_wakes_the_table_where_the_kernel_has_tcx()
     {
         Settle(dormant: true);
-        var attached = TryAcceptAllByTcx();
+        var attached = TcxTool.TryAcceptAll(_bench.Hosts.NodeName, "eth0");
         Assert.True(attached || Environment.OSVersion.Version < new Version(6, 6));
         Settle(dormant: !attached);
         HangUntilTheLeaseEnds();
@@ -188,14 +188,13 @@ public sealed class LinuxGateDormancyTests : IDisposable
 
     private LinuxGate Owner(bool bpf)
     {
-        var gate = _bench.NewGate(bpf);
+        var gate = _bench.NewGate(bpf, tcx: false);
         gate.Install(Plan([Other, .. Vips]));
         Assert.True(gate.Open(Vips, Long));
         return gate;
     }
 
-    /// <summary>On the node's thread, because the kernel looks for tcx programs in the caller's namespace.</summary>
-    private void Repair() => _bench.Hosts.Node.Run(_gate.Repair);
+    private void Repair() => _gate.Repair();
 
     private void Settle(bool dormant)
     {
@@ -240,21 +239,4 @@ public sealed class LinuxGateDormancyTests : IDisposable
 
     private void AcceptAllAt(int priority) =>
         _bench.InNode($"tc filter add dev eth0 ingress prio {priority} protocol all bpf bytecode '1,6 0 0 4294967295'");
-
-    private unsafe bool TryAcceptAllByTcx()
-    {
-        const int load = 5, attach = 8; // linux/bpf.h enum bpf_cmd
-        const uint classifier = 3, tcxIngress = 46;
-        var link = uint.Parse(_bench.InNode("ip -o link show eth0").Split(':')[0], provider: null);
-        var assembler = new BpfAssembler();
-        assembler.Return(0); // TCX_PASS
-        var code = assembler.Finish();
-        ulong noLicence = 0;
-        fixed (ulong* start = code)
-        {
-            using var program = BpfCall.Open(load, [BpfCall.Pair(classifier, (uint)code.Length), (ulong)start, (ulong)&noLicence], "load");
-            var target = BpfCall.Pair(link, (uint)program.DangerousGetHandle());
-            return _bench.Hosts.Node.Run(() => BpfCall.Run(attach, [target, tcxIngress])) == 0;
-        }
-    }
 }

@@ -229,7 +229,8 @@ public sealed class LinuxGateHostTests : IDisposable
         var bare = _bench.InNode("tc qdisc show dev eth1");
         _bench.InNode("tc qdisc add dev eth0 clsact; tc filter add dev eth0 egress prio 1 protocol ip bpf bytecode '1,6 0 0 0'");
         var theirs = _bench.InNode("tc filter show dev eth0 egress");
-        var gate = Installed();
+        var gate = _bench.NewGate(tcx: false);
+        gate.Install(Plan(Vips));
         Assert.Null(gate.Limitation);
         _bench.InNode("tc qdisc del dev eth1 clsact");
         Assert.Contains("eth1", gate.Repair()?.ToString(), StringComparison.Ordinal);

@@ -59,7 +59,7 @@ public sealed class LinuxGateSharedHostTests : IDisposable
         _bench.SetVips();
         _bench.Remember();
         _bench.InNode($"tc qdisc add dev eth0 clsact; tc filter add dev eth0 ingress prio 4 {accept}");
-        _bench.NewGate().Install(Plan(Vips));
+        _bench.NewGate(tcx: false).Install(Plan(Vips));
         _bench.InNode($"nft flush ruleset; tc filter add dev eth0 egress {accept}");
         AssertArrives(false, _bench.Hosts.Client, ClientOf(Vip), _bench.Hosts.Node, Vip);
         AssertArrives(false, _bench.Hosts.Node, Vip, _bench.Hosts.Client, ClientOf(Vip));
@@ -71,7 +71,7 @@ public sealed class LinuxGateSharedHostTests : IDisposable
     public void The_first_installation_leaves_most_of_many_interfaces_to_the_repair()
     {
         _bench.InNode("for i in $(seq 20); do echo link add a$i type veth peer name b$i; done | ip -batch -");
-        var gate = _bench.NewGate();
+        var gate = _bench.NewGate(tcx: false);
         gate.Install(new GatePlan(new Dictionary<IPAddress, string?> { [Vip] = "a20" }, []));
         Assert.Contains("clusterportal", _bench.InNode("tc filter show dev a20 egress"), StringComparison.Ordinal);
         Assert.Empty(_bench.InNode("tc filter show dev a19 egress"));

@@ -40,7 +40,7 @@ public sealed partial class LinuxGateTunnelTests : IDisposable
     public void Ethernet_devices_get_programs_of_their_own()
     {
         using var tunnel = _bench.Hosts.Node.Run(OpenTunnel);
-        _bench.NewGate().Install(Plan(Vips));
+        _bench.NewGate(tcx: false).Install(Plan(Vips));
         Assert.All((string[])["ingress", "egress"], hook => Assert.NotEqual(Program("tun0", hook), Program("eth0", hook)));
 
         string Program(string device, string hook) => _bench.InNode($"tc filter show dev {device} {hook} | grep -o ' id [0-9]*'");

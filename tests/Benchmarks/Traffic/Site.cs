@@ -57,7 +57,7 @@ internal sealed class Site : AgentCluster
         };
         StartAll(topology, node => node.Name == NameOf(Host) ? Host : Member);
         WaitFor(vips);
-        Run(Host, "nft list set inet clusterportal lease | grep expires; tc filter show dev front ingress | grep clusterportal");
+        Run(Host, "nft list set inet clusterportal lease | grep expires");
         Wait.Until(() => !Run(Host, "nft list table inet clusterportal").Contains(" hook ", StringComparison.Ordinal),
             () => $"the inet table does not fall dormant\n{Logs()}", Patience, pauseMs: 500);
     }
@@ -67,7 +67,9 @@ internal sealed class Site : AgentCluster
     {
         Kill(Member);
         Kill(Host);
-        Run(Host, "nft flush ruleset; for link in $(tc qdisc | awk '/clsact/ { print $5 }'); do tc qdisc del dev $link clsact; done");
+        Run(Host, "nft flush ruleset");
+        foreach (var device in Run(Host, "ip -brief link | sed 's/[@ ].*//'").Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            TcxTool.RemoveFilter(Network.Host(Host), device);
         Ip(Host, vips.Select(vip => $"address replace {vip}/32 dev front"));
     }
 

@@ -188,7 +188,8 @@ internal static class RemedyCases
             [NodeWarning.ReplicaFrozen, NodeWarning.ReplicaLost, NodeWarning.ReplicaSplit, NodeWarning.ReplicaDegraded]),
         ("the host code that watches sockets, addresses and the filter",
         [
-            NodeWarning.NoGate, NodeWarning.GateRefused, NodeWarning.PathUnusable, NodeWarning.PathsShareWire, NodeWarning.Drill,
+            NodeWarning.NoGate, NodeWarning.GateRefused, NodeWarning.GateShared,
+            NodeWarning.PathUnusable, NodeWarning.PathsShareWire, NodeWarning.Drill,
             NodeWarning.DuplicateAddress, NodeWarning.ForeignAddress, NodeWarning.NoCarrier, NodeWarning.RouteShadowed,
             NodeWarning.PeerUnheard, NodeWarning.OtherCluster,
         ]),

@@ -111,6 +111,11 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
             _released = true;
     }
 
+    public void LeaveTcx()
+    {
+        // This kernel has no eBPF.
+    }
+
     public void Tamper()
     {
         lock (_open)

@@ -92,7 +92,7 @@ public static class StandIn
             RealTime.TryRaise(RealTime.BelowTheLoop);
             try
             {
-                var request = new ControlRequest("take-over") { ReplacesFilter = true, ResumesUnedited = true };
+                var request = new ControlRequest("take-over") { ReplacesFilter = true, ReplacesTcx = true, ResumesUnedited = true };
                 var answer = ControlClient.Ask(state.Path, request);
                 return JsonSerializer.Deserialize(answer.Text ?? "null", HandoverJson.Default.AgentHandover);
             }

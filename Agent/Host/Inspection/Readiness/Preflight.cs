@@ -60,6 +60,8 @@ public static class Preflight
 
     private static PreflightFinding OfKernel(MachineFacts machine) => machine switch
     {
+        { HasGate: false, GateLimitation: { } reason } => Warn(PreflightCheck.Kernel,
+            $"The VIP filter is unavailable ({reason}), so a failover may take four seconds longer."),
         { HasGate: false } => Warn(PreflightCheck.Kernel,
             $"{machine.Release} cannot run the VIP filter (nftables inet, arp and fib), so a failover may take four seconds longer."),
         { GateLimitation: { } reason } => Warn(PreflightCheck.Kernel,

@@ -20,6 +20,9 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
     /// <value>For take-over: the asking process knows this VIP filter and replaces it. Versions with a netdev table do not.</value>
     public bool ReplacesFilter { get; init; }
 
+    /// <value>For take-over: the asking process also replaces tcx programs. Versions before 0.7.0 do not.</value>
+    public bool ReplacesTcx { get; init; }
+
     /// <value>For take-over: the next process can continue a group that differs from its declaration.</value>
     public bool ResumesUnedited { get; init; }
 

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Text;
 using ClusterPortal.Agent.Linux.Interop;
 
 namespace ClusterPortal.Agent.Linux.Gate;
@@ -11,6 +13,11 @@ namespace ClusterPortal.Agent.Linux.Gate;
 /// </summary>
 internal sealed unsafe class BpfGate : IDisposable
 {
+    /// <summary>By this name an agent finds the tcx programs of its earlier processes.</summary>
+    public const string ProgramName = "clusterportal";
+
+    private const uint MostLinks = 1 << 16;
+
     /// <summary>VIPs and directors together.</summary>
     private const uint MostEntries = 16_384;
 
@@ -25,7 +32,9 @@ internal sealed unsafe class BpfGate : IDisposable
     private readonly long _clockOffset = ReadClockOffset();
     private readonly List<FileDescriptor> _descriptors = [];
     private readonly Dictionary<IPAddress, ulong> _entries = [];
+    private readonly HashSet<int> _covered = [];
     private readonly int _vips;
+    private readonly int _links;
     private readonly ProgramPair _anyDevice;
     private readonly ProgramPair _ethernet;
     private nint _deadline;
@@ -40,8 +49,10 @@ internal sealed unsafe class BpfGate : IDisposable
             var deadline = CreateMap(array, sizeof(uint), SharedBytes, 1, mappable);
             var memory = BpfCall.Map(0, SharedBytes, (int)readWrite, (int)shared, _descriptors[^1], 0);
             _deadline = memory != -1 ? memory : throw new KernelException("map the memory of an eBPF map", Errno.Last);
-            _anyDevice = LoadPrograms(deadline, ethernet: false);
-            _ethernet = TryLoadEthernetPrograms(deadline) ?? _anyDevice;
+            _links = CreateMap(hash, sizeof(int), sizeof(int), MostLinks, noPreallocation);
+            var maps = new GateMaps(_vips, deadline, _links);
+            _anyDevice = LoadPrograms(maps, ethernet: false);
+            _ethernet = TryLoadEthernetPrograms(maps) ?? _anyDevice;
         }
         catch
         {
@@ -51,10 +62,17 @@ internal sealed unsafe class BpfGate : IDisposable
     }
 
     /// <summary>The descriptor of the program for this hook.</summary>
-    public int Program(HostLink link, TrafficHook hook)
+    public int Program(HostLink link, TrafficHook hook) => ProgramFor(link, hook).Descriptor;
+
+    public uint Id(HostLink link, TrafficHook hook) => ProgramFor(link, hook).Id;
+
+    /// <summary>The programs drop packets on the interfaces with these indices, and on no others.</summary>
+    public void Cover(IReadOnlySet<int> links)
     {
-        var programs = link.Ethernet ? _ethernet : _anyDevice;
-        return hook == TrafficHook.Ingress ? programs.Ingress : programs.Egress;
+        foreach (var index in _covered.Except(links).ToList())
+            WriteLink(index, covered: false);
+        foreach (var index in links.Except(_covered).ToList())
+            WriteLink(index, covered: true);
     }
 
     public void SetLeaseEnd(long ticks)
@@ -149,18 +167,37 @@ internal sealed unsafe class BpfGate : IDisposable
             _entries[address] = bytes;
     }
 
+    private void WriteLink(int index, bool covered)
+    {
+        ObjectDisposedException.ThrowIf(_deadline == 0, this);
+        var answer = covered
+            ? BpfCall.Run(MapUpdate, [(ulong)_links, (ulong)&index, (ulong)&index])
+            : BpfCall.Run(MapDelete, [(ulong)_links, (ulong)&index]);
+        Errno.OrThrow(answer, "write an interface into the eBPF map of the VIP filter");
+        if (covered)
+            _covered.Add(index);
+        else
+            _covered.Remove(index);
+    }
+
+    private LoadedProgram ProgramFor(HostLink link, TrafficHook hook)
+    {
+        var programs = link.Ethernet ? _ethernet : _anyDevice;
+        return hook == TrafficHook.Ingress ? programs.Ingress : programs.Egress;
+    }
+
     private int CreateMap(uint type, uint keyLength, uint valueLength, uint entries, uint flags) =>
         Keep(BpfCall.Open(MapCreate, [BpfCall.Pair(type, keyLength), BpfCall.Pair(valueLength, entries), flags], "create an eBPF map"));
 
-    private ProgramPair LoadPrograms(int deadline, bool ethernet) =>
-        new(Load(GatePrograms.Ingress(_vips, deadline, ethernet)), Load(GatePrograms.Egress(_vips, deadline, ethernet)));
+    private ProgramPair LoadPrograms(GateMaps maps, bool ethernet) =>
+        new(Load(GatePrograms.Ingress(maps, ethernet)), Load(GatePrograms.Egress(maps, ethernet)));
 
     // Without CAP_PERFMON, the verifier can refuse to compare packet pointers.
-    private ProgramPair? TryLoadEthernetPrograms(int deadline)
+    private ProgramPair? TryLoadEthernetPrograms(GateMaps maps)
     {
         try
         {
-            return LoadPrograms(deadline, ethernet: true);
+            return LoadPrograms(maps, ethernet: true);
         }
         catch (KernelException)
         {
@@ -168,16 +205,18 @@ internal sealed unsafe class BpfGate : IDisposable
         }
     }
 
-    private int Load(ulong[] code)
+    private LoadedProgram Load(ulong[] code)
     {
         const uint classifier = 3; // BPF_PROG_TYPE_SCHED_CLS
         ulong noLicence = 0; // an empty string: none of the helpers used asks for one
-        var name = System.Runtime.InteropServices.MemoryMarshal.Cast<byte, ulong>("clusterportal\0\0\0"u8);
+        Span<ulong> name = [0, 0];
+        Encoding.ASCII.GetBytes(ProgramName, MemoryMarshal.AsBytes(name));
         fixed (ulong* start = code)
         {
             ReadOnlySpan<ulong> attributes =
                 [BpfCall.Pair(classifier, (uint)code.Length), (ulong)start, (ulong)&noLicence, 0, 0, 0, name[0], name[1]];
-            return Keep(BpfCall.Open(ProgramLoad, attributes, "load an eBPF program"));
+            var descriptor = Keep(BpfCall.Open(ProgramLoad, attributes, "load an eBPF program, which takes CAP_BPF and CAP_PERFMON"));
+            return new LoadedProgram(descriptor, TcxHooks.IdOf(descriptor));
         }
     }
 
@@ -187,5 +226,7 @@ internal sealed unsafe class BpfGate : IDisposable
         return (int)descriptor.DangerousGetHandle();
     }
 
-    private readonly record struct ProgramPair(int Ingress, int Egress);
+    private readonly record struct LoadedProgram(int Descriptor, uint Id);
+
+    private readonly record struct ProgramPair(LoadedProgram Ingress, LoadedProgram Egress);
 }

@@ -4,6 +4,10 @@ using static ClusterPortal.Agent.Linux.Gate.BpfWidth;
 
 namespace ClusterPortal.Agent.Linux.Gate;
 
+/// <summary>The descriptors of the maps that the programs read.</summary>
+/// <param name="Links">The indices of the host's interfaces.</param>
+internal readonly record struct GateMaps(int Vips, int Deadline, int Links);
+
 /// <summary>
 /// The two eBPF programs. Both look a packet's address up in the map of VIPs, and pass the packet unless the VIP is closed or the lease
 /// is over. They cannot ask whether an address is still set on the host: they assume so for the linger time after a
@@ -30,6 +34,9 @@ internal sealed class GatePrograms
     public const short CountersOffset = 2 * sizeof(long);
 
     private const int Lingering = 4;
+
+    /// <summary>TC_ACT_UNSPEC and TCX_NEXT: other programs still see the packet.</summary>
+    private const int Next = -1;
 
     // linux/bpf.h: struct __sk_buff, helper functions, BPF_HDR_START_*
     private const short PacketType = 4;
@@ -63,23 +70,23 @@ internal sealed class GatePrograms
     private const string Drop = "drop";
 
     private readonly BpfAssembler _code = new();
-    private readonly int _vips;
-    private readonly int _deadline;
+    private readonly GateMaps _maps;
     private readonly bool _ethernet;
 
-    private GatePrograms(int vips, int deadline, bool ethernet)
+    private GatePrograms(GateMaps maps, bool ethernet)
     {
-        (_vips, _deadline, _ethernet) = (vips, deadline, ethernet);
+        _maps = maps;
+        _ethernet = ethernet;
         _code.Move(R6, R1);
         ClearKey();
     }
 
     /// <summary>Drops packets to a closed VIP that arrive on its own interface, except what directors send to a real server.</summary>
     /// <param name="ethernet">The program is for Ethernet devices only, and reads addresses straight from the frame.</param>
-    public static ulong[] Ingress(int vips, int deadline, bool ethernet) => new GatePrograms(vips, deadline, ethernet).WriteIngress();
+    public static ulong[] Ingress(GateMaps maps, bool ethernet) => new GatePrograms(maps, ethernet).WriteIngress();
 
     /// <summary>Drops what the host sends from a closed VIP, ARP and ND included, except a real server's replies.</summary>
-    public static ulong[] Egress(int vips, int deadline, bool ethernet) => new GatePrograms(vips, deadline, ethernet).WriteEgress();
+    public static ulong[] Egress(GateMaps maps, bool ethernet) => new GatePrograms(maps, ethernet).WriteEgress();
 
     private ulong[] WriteIngress()
     {
@@ -173,7 +180,7 @@ internal sealed class GatePrograms
         _code.FromNetworkOrder(R0, bits: 16);
         _code.And(R0, VipCounters.Count - 1);
         _code.Multiply(R0, sizeof(int));
-        _code.MoveMapValue(R1, _deadline);
+        _code.MoveMapValue(R1, _maps.Deadline);
         _code.Add(R1, R0);
         _code.Load(Four, R0, R1, CountersOffset);
         _code.JumpIf(R0, Equal, 0, Pass);
@@ -186,7 +193,7 @@ internal sealed class GatePrograms
     private void PassIfLeased()
     {
         _code.Call(BootTime);
-        _code.MoveMapValue(R1, _deadline);
+        _code.MoveMapValue(R1, _maps.Deadline);
         _code.Load(Eight, R1, R1, 0);
         _code.JumpIf(R0, Less, R1, Pass);
     }
@@ -204,7 +211,7 @@ internal sealed class GatePrograms
         _code.Label("open");
         PassIfLeased();
         _code.Subtract(R0, R1);
-        _code.MoveMapValue(R1, _deadline);
+        _code.MoveMapValue(R1, _maps.Deadline);
         _code.Load(Eight, R1, R1, LingerOffset);
         _code.JumpIf(R0, AtLeast, R1, "closed");
         _code.Or(R7, Lingering);
@@ -219,7 +226,7 @@ internal sealed class GatePrograms
 
     private void LookUp()
     {
-        _code.MoveMap(R1, _vips);
+        _code.MoveMap(R1, _maps.Vips);
         _code.Move(R2, Frame);
         _code.Add(R2, Key);
         _code.Call(MapLookup);
@@ -277,11 +284,26 @@ internal sealed class GatePrograms
         _code.Call(LoadBytesRelative);
     }
 
+    // A tcx program moves with its interface into another network namespace, such as a container's, where no agent can remove it.
+    private void PassUnlessInterfaceIsCovered()
+    {
+        _code.Load(Four, R0, R6, Interface);
+        _code.Store(Four, Frame, Scratch, R0);
+        _code.MoveMap(R1, _maps.Links);
+        _code.Move(R2, Frame);
+        _code.Add(R2, Scratch);
+        _code.Call(MapLookup);
+        _code.JumpIf(R0, NotEqual, 0, "covered");
+        _code.Return(Next);
+        _code.Label("covered");
+    }
+
     private ulong[] Verdicts()
     {
         _code.Label(Pass);
-        _code.Return(-1); // TC_ACT_UNSPEC: other programs' filters still see the packet
+        _code.Return(Next);
         _code.Label(Drop);
+        PassUnlessInterfaceIsCovered();
         _code.Return(2); // TC_ACT_SHOT
         return _code.Finish();
     }

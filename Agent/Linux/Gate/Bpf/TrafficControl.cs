@@ -10,6 +10,11 @@ internal enum TrafficHook : uint
     Egress = 0xffff_fff3,
 }
 
+internal static class TrafficHooks
+{
+    public static IReadOnlyList<TrafficHook> Both { get; } = [TrafficHook.Ingress, TrafficHook.Egress];
+}
+
 /// <param name="Name">Of an eBPF filter; null for other kinds.</param>
 internal sealed record TrafficFilter(ushort Priority, uint Handle, string? Name);
 
