@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -44,7 +45,11 @@ public sealed partial class Portal
     public Task<Answer<ClusterOperation>> Start(
         string cluster, OperationRequest request, string? accept, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, async actor =>
-            (await admission.ActAsync(actor, cluster, request, new(Accept: accept), cancellationToken)).Answer);
+            (await admission.ActAsync(actor, cluster, request, ConsentTo(request, accept), cancellationToken)).Answer);
+
+    // A take-over has no plan. Whoever accepts no impact from it wants its preflight to refuse every risk.
+    private static Consent ConsentTo(OperationRequest request, string? accept) =>
+        request.Kind == OperationKind.TakeOver && accept == TopologyPlan.NoImpact ? new(Allowance.None) : new(Accept: accept);
 
     public Task<Answer<ImportReport>> Collect(
         string cluster, CollectRequest request, bool dryRun, CancellationToken cancellationToken = default) =>

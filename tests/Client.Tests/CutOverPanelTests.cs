@@ -51,4 +51,23 @@ public sealed class CutOverPanelTests : Circuit
         page.FindAll("dialog button.primary").Single(b => b.TextContent == "Take over").Click();
         Assert.StartsWith("start take-over web-pair", Assert.Single(Portal.Calls));
     }
+
+    [Fact]
+    public void A_take_over_stops_at_a_risk_unless_the_user_accepts_risks()
+    {
+        Portal.Status = SamplesShapes.Watched() with { Cluster = Samples.Healthy().Cluster };
+        var page = Visit();
+        Portal.Needs = TopologyPlan.NoImpact;
+        TakeOver(acceptsRisks: true);
+        Assert.Empty(Portal.Calls);
+        TakeOver(acceptsRisks: false);
+        Assert.StartsWith("start take-over", Assert.Single(Portal.Calls));
+
+        void TakeOver(bool acceptsRisks)
+        {
+            page.Find("header.top button.primary").Click();
+            page.Find("dialog .consent input").Change(acceptsRisks);
+            page.FindAll("dialog button.primary").Single(b => b.TextContent == "Take over").Click();
+        }
+    }
 }

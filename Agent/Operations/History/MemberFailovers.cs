@@ -46,18 +46,8 @@ internal static class MemberFailovers
         var arrival = outage.Facts.LastOrDefault(fact => fact.IsArrival);
         if (arrival is null && !outage.Lasts)
             return null;
-        var story = new FailoverStory
-        {
-            Id = outage.FirstOrder,
-            Group = group.Name,
-            Addresses = [.. group.Resources.OfType<IpResource>().Select(vip => vip.Address)],
-            From = outage.FormerHolder,
-            To = arrival?.Key.Node,
-            Cause = OrderedCause(group, outage, arrival, orders) ?? CauseByFacts(outage),
-            StartedAt = outage.From,
-            Finished = !outage.Lasts,
-        };
-        return outage.Lasts ? story : outage.Downtime.AddTo(story);
+        var cause = OrderedCause(group, outage, arrival, orders) ?? CauseByFacts(outage);
+        return outage.AsFailover(group, outage.FirstOrder, arrival?.Key.Node, cause);
     }
 
     /// <summary>Null if no coordinator that answers has named one, or the owner has stopped the group by itself.</summary>

@@ -16,6 +16,7 @@ public sealed partial class ActionDialog
     private PortalError? _error;
     private FormProblems _names = FormProblems.None;
     private bool _isPlanning;
+    private bool _acceptsRisks;
     private int _asked;
     private string _why = "";
 
@@ -45,6 +46,9 @@ public sealed partial class ActionDialog
 
     private bool IsObstructed => _review?.Plan.Problems.Any(problem => problem.Code == OperationRequest.Obstructed) == true;
 
+    /// <summary>A take-over has no plan to show. Its preflight finds the risks, and stops it unless the user has accepted them.</summary>
+    private bool StopsAtRisks => Kind == OperationKind.TakeOver && !_acceptsRisks;
+
     private bool IsRefused => IsObstructed || _review is { IsRefused: true } || _error is { Code: Codes.Conflict };
 
     public async Task AskAsync(OperationRequest request)
@@ -52,6 +56,7 @@ public sealed partial class ActionDialog
         var (asked, advice) = (++_asked, Adviser.Of(Page.Status!, request, Page.Now));
         (_request, _advice, _review, _error) = (request, advice, null, null);
         _why = request.Why;
+        _acceptsRisks = false;
         _isPlanning = OperationRequest.HasPlan(request.Kind);
         if (advice.Grade != Grade.AtOnce)
             _dialog?.Show();
@@ -88,9 +93,12 @@ public sealed partial class ActionDialog
         _error = plan.Error;
     }
 
+    private string CommandLine() => CliCommand.Action(Page.Cluster, WithReason) + (StopsAtRisks ? " --allow none" : "");
+
     private async Task<PortalError?> StartAsync()
     {
-        var error = (await Page.Portal.Start(Page.Cluster, WithReason, _review?.Consent)).Error;
+        var consent = StopsAtRisks ? TopologyPlan.NoImpact : _review?.Consent;
+        var error = (await Page.Portal.Start(Page.Cluster, WithReason, consent)).Error;
         if (error?.Code == Codes.ImpactNotAllowed)
         {
             _review = PlanReview.Of(await Page.Portal.PlanAction(Page.Cluster, _request!)) ?? _review;

@@ -33,16 +33,6 @@ internal static class WatchedMoves
     {
         if (ArrivalOf(outage) is not { Source: { } told } arrival)
             return null;
-        return outage.Downtime.AddTo(new FailoverStory
-        {
-            Id = told.Id,
-            Group = group.Name,
-            Addresses = [.. group.Resources.OfType<IpResource>().Select(vip => vip.Address)],
-            From = outage.FormerHolder,
-            To = arrival.Key.Node,
-            Cause = OrderCause.Watched,
-            StartedAt = outage.From,
-            Finished = true,
-        });
+        return outage.AsFailover(group, told.Id, arrival.Key.Node, OrderCause.Watched);
     }
 }

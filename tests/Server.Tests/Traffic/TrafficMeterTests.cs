@@ -42,6 +42,14 @@ public sealed class TrafficMeterTests
     }
 
     [Fact]
+    public void An_observer_without_an_uptime_gives_the_same_rate()
+    {
+        _directors.Change = report => report with { UptimeMs = 0 };
+        _directors.Run(12, _meter);
+        Assert.Equal([(0, 100, 30), (1, 100, 30)], Minutes());
+    }
+
+    [Fact]
     public void Counters_that_start_again_cause_no_spike_and_no_dip()
     {
         _directors.Run(3, _meter);

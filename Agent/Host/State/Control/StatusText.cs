@@ -17,7 +17,8 @@ internal static class StatusText
         var membership = report.Membership;
         Line(text, "verdict", ProblemText.Verdict(view));
         Line(text, "node", $"{report.Node} of cluster {cluster}{(membership.Standby ? ", standby" : "")}");
-        Line(text, "agent", $"{report.AgentVersion}, up {TimeSpan.FromMilliseconds(report.UptimeMs):d\\.hh\\:mm\\:ss}, revision {report.RevisionNumber}");
+        var uptime = report.IsObserving() ? "" : $", up {TimeSpan.FromMilliseconds(report.UptimeMs):d\\.hh\\:mm\\:ss}";
+        Line(text, "agent", $"{report.AgentVersion}{uptime}, revision {report.RevisionNumber}");
         Line(text, "portal", portal);
         if (report.CutOver is { Observing: true } observed)
             return Observing(text, observed, report, view);
