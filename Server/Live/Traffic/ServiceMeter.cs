@@ -29,7 +29,7 @@ internal sealed class ServiceMeter
         if (_last is { } same && (same.Incarnation, same.ReadAt) == (report.Incarnation, readAt))
             return _rates;
         // The agent's uptime, because its wall clock may be stepped. An observer takes no part in a cluster, and reports none.
-        var uptimeMs = report.UptimeMs > 0 ? report.UptimeMs - age.TotalMilliseconds : readAt.ToUnixTimeMilliseconds();
+        var uptimeMs = report.CutOver is { Observing: true } ? readAt.ToUnixTimeMilliseconds() : report.UptimeMs - age.TotalMilliseconds;
         _rates = _last is { } last && last.Incarnation == report.Incarnation && uptimeMs > last.UptimeMs
             ? Rates(last.Service, service, (uptimeMs - last.UptimeMs) / 1000)
             : [];

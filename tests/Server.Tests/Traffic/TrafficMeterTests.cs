@@ -44,7 +44,7 @@ public sealed class TrafficMeterTests
     [Fact]
     public void An_observer_without_an_uptime_gives_the_same_rate()
     {
-        _directors.Change = report => report with { UptimeMs = 0 };
+        _directors.Change = report => report with { UptimeMs = 0, CutOver = new() { Observing = true } };
         _directors.Run(12, _meter);
         Assert.Equal([(0, 100, 30), (1, 100, 30)], Minutes());
     }
