@@ -24,8 +24,14 @@ internal static class Entries
             entry[field] = value;
     }
 
-    /// <summary>Takes the entry out of its list.</summary>
-    public static void Detach(this JsonObject entry) => entry.Parent!.AsArray().Remove(entry);
+    /// <summary>Takes the entry out of its list. The lists that a group need not have go with their last entry.</summary>
+    public static void Detach(this JsonObject entry)
+    {
+        var list = entry.Parent!.AsArray();
+        list.Remove(entry);
+        if (list.Count == 0 && list.GetPropertyName() is "conditions" or "notify")
+            list.Parent!.AsObject().Remove(list.GetPropertyName());
+    }
 
     public static IEnumerable<JsonObject> Resources(this JsonObject document) =>
         document.All("groups").SelectMany(group => group.All("resources"));

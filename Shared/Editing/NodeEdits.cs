@@ -13,7 +13,7 @@ internal static class NodeEdits
         return document.AddCopy("nodes", entry);
     }
 
-    /// <summary>Takes along what exists only for that node. Whether two remaining voters may split is left for the user to decide.</summary>
+    /// <summary>Takes along what exists only for that node. Whether two remaining voters may split is for the user to decide.</summary>
     public static void Remove(JsonObject document, JsonObject node)
     {
         var name = node.Text("name");
@@ -57,7 +57,7 @@ internal static class NodeEdits
                 continue;
             nodes.RemoveAll(named => named?.ToString() == node);
             if (nodes.Count == 0)
-                owner[list]!.AsArray().Remove(entry);
+                entry.Detach();
         }
     }
 }

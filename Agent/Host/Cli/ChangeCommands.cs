@@ -1,7 +1,7 @@
-using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Host.Cli.Standalone;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
@@ -38,11 +38,13 @@ internal static class ChangeCommands
         return plan;
     }
 
-    public static Task EditAsync(ChangeSession session, EditVerb verb)
+    public static Draft DraftOf(ChangeSession session) => Draft.Of(Secrets.Hide(session.Topology));
+
+    public static Task EditAsync(ChangeSession session, Action<Draft> edit)
     {
-        var document = JsonNode.Parse(CanonicalJson.Write(Secrets.Hide(session.Topology)))!;
-        verb.Edits(session.Args).ApplyTo(document);
-        var json = document.ToJsonString();
+        var draft = DraftOf(session);
+        edit(draft);
+        var json = draft.Document.ToJsonString();
         return session.ApplyAsync(OmittedForwarding.Fill(TopologyInput.ReadEdited(json), json, session.Topology));
     }
 

@@ -3,11 +3,14 @@ using System.CommandLine.Parsing;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.HostSetup;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -57,7 +60,16 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
 
     public Task ApplyAsync() => ChangeCommands.ApplyFileAsync(Change());
 
-    public Task EditAsync(EditVerb verb) => ChangeCommands.EditAsync(Change(), verb);
+    public Task<Draft> DraftAsync() => Task.FromResult(ChangeCommands.DraftOf(Change()));
+
+    public Task EditAsync(Action<Draft> edit) => ChangeCommands.EditAsync(Change(), edit);
+
+    public Task HostSetupAsync() => Done(() =>
+    {
+        var state = StateDirectory.Open(_state);
+        var held = state.ReadRevision() ?? throw AgentStart.NotEnrolled(state);
+        HostSetupVerb.Print(parsed, CanonicalJson.ReadStored(held.Document), Identity?.Node);
+    });
 
     public Task RollbackAsync() => ChangeCommands.RollbackAsync(Change());
 

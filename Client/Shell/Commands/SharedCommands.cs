@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.HostSetup;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Client.Shell.PortalCommands;
@@ -23,7 +24,8 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
         Shared(ChangeVerbs.Plan(), backEnd => backEnd.PlanAsync()),
         Shared(ChangeVerbs.Apply(), backEnd => backEnd.ApplyAsync()),
         Shared(ChangeVerbs.Rollback(), backEnd => backEnd.RollbackAsync()),
-        .. EditVerb.All().Select(Edit),
+        .. EditVerb.All(Edit),
+        Shared(HostSetupVerb.Build(), backEnd => backEnd.HostSetupAsync()),
         .. ActionVerb.All.Select(verb => WithExitCode(verb.Build(), backEnd => backEnd.ActAsync(verb))),
         Shared(PreviewVerb.Build(), backEnd => backEnd.PreviewAsync()),
         Shared(DrillVerb.Build(), backEnd => backEnd.DrillAsync()),
@@ -58,7 +60,12 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
         return get;
     }
 
-    private Command Edit(EditVerb verb) => Shared(ChangeVerbs.WithOptions(verb.Command), backEnd => backEnd.EditAsync(verb));
+    private Command Edit(EditVerb verb) =>
+        WithExitCode(ChangeVerbs.WithOptions(verb.Command), async (parsed, backEnd) =>
+        {
+            await verb.RunAsync(parsed, backEnd);
+            return (int)ExitCode.Ok;
+        });
 
     private Command Shared(Command command, Func<IBackEnd, Task> run) => WithExitCode(command, async backEnd =>
     {
@@ -66,11 +73,14 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
         return (int)ExitCode.Ok;
     });
 
-    private Command WithExitCode(Command command, Func<IBackEnd, Task<int>> run)
+    private Command WithExitCode(Command command, Func<IBackEnd, Task<int>> run) => WithExitCode(command, (_, backEnd) => run(backEnd));
+
+    private Command WithExitCode(Command command, Func<ParseResult, IBackEnd, Task<int>> run)
     {
         command.Add(Flags.StateDirectory);
-        command.SetAction((parsed, _) =>
-            UsesNode(parsed) ? node.RunAsync(parsed, run) : Session.RunAsync(parsed, session => run(new PortalBackEnd(session))));
+        command.SetAction((parsed, _) => UsesNode(parsed)
+            ? node.RunAsync(parsed, backEnd => run(parsed, backEnd))
+            : Session.RunAsync(parsed, session => run(parsed, new PortalBackEnd(session))));
         return command;
     }
 

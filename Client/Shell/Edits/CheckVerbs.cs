@@ -12,7 +12,8 @@ namespace ClusterPortal.Client.Shell.Edits;
 internal sealed class CheckVerbs
 {
     /// <summary>A new way to check a service's servers leaves these as they are.</summary>
-    private static readonly string[] Pace = ["intervalMs", "timeoutMs", "failureCount", "recoveryCount", "retryIntervalMs", "maintenanceFolder"];
+    private static readonly string[] Pace =
+        ["intervalMs", "timeoutMs", "failureCount", "recoveryCount", "retryIntervalMs", "maintenanceFolder"];
 
     private readonly Argument<string?> _subject = new("check")
     {
@@ -33,12 +34,7 @@ internal sealed class CheckVerbs
         const string description = "Add a health check. A group leaves a node that fails it. For a virtual service, it replaces the "
             + "check of the real servers.";
         var command = new Command("check", description) { _subject, _script, _process, _link, _group, _service, _interval, _name };
-        string[] examples =
-        [
-            "add check http://127.0.0.1/health", "add check haproxy.service", "add check '/usr/local/bin/ready --quick'",
-            "add check /health --service http --interval 2s",
-        ];
-        return new(command, examples, (args, draft) =>
+        return new(command, (args, draft) =>
         {
             string?[] given = [args.GetValue(_subject), args.GetValue(_script), args.GetValue(_process), args.GetValue(_link)];
             if (given.Count(text => !string.IsNullOrWhiteSpace(text)) != 1)
@@ -59,7 +55,7 @@ internal sealed class CheckVerbs
         };
         const string description = "Remove a group's health check. A virtual service returns to a TCP connect.";
         var command = new Command("check", description) { subject, _group, _service };
-        return new(command, ["remove check haproxy", "remove check --service http"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             RefuseBothOwners(args);
             IEnumerable<JsonObject> groups = args.GetValue(_group) is { } named ? [draft.Group(named)] : draft.Document.All("groups");
@@ -78,7 +74,7 @@ internal sealed class CheckVerbs
         var meant = conditions.FindAll(condition => given is null || condition.Text("name") == given);
         if (meant.Count == 0 && given is not null)
             meant = conditions.FindAll(condition => Matches(condition, given));
-        var names = Draft.Listed(conditions.Select(condition => condition.Text("name")));
+        var names = Draft.Names(conditions);
         return meant switch
         {
             [var only] => only,

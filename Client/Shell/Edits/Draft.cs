@@ -34,15 +34,21 @@ internal sealed class Draft(JsonObject document)
         return all.Count > MostNamesListed ? $"{first} and {all.Count - MostNamesListed} more" : first;
     }
 
+    public static string Names(IEnumerable<JsonObject> entries) => Listed(entries.Select(entry => entry.Text("name")));
+
     /// <summary>The entry with that name, or the only one if no name is given.</summary>
     /// <param name="what">Such as "group".</param>
     /// <param name="option">With which the user chooses.</param>
     public static JsonObject Choose(IEnumerable<JsonObject> entries, string? named, string what, string option)
     {
         var all = entries.ToList();
-        var choices = Listed(all.Select(entry => entry.Text("name")));
+        var choices = Names(all);
         if (named is not null)
-            return all.Find(entry => entry.Text("name") == named) ?? throw Refusal($"There is no {what} {named}. The cluster has: {choices}.");
+        {
+            return all.Find(entry => entry.Text("name") == named)
+                ?? throw Refusal($"There is no {what} {named}. The cluster has: {choices}.");
+        }
+
         return all switch
         {
             [var only] => only,

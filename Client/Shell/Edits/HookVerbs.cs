@@ -10,10 +10,10 @@ internal static class HookVerbs
     public static PartVerb Add()
     {
         var line = PartVerb.Subject("command", "A program with its arguments, in quotes. No shell is involved.");
-        var on = OnOption("When the node runs it: its group has started there, has stopped, is ruled out, or the agent ends. Default: start.");
+        var on = OnOption("The group has started or stopped on the node, the node is ruled out, or its agent ends. Default: start.");
         var group = PartVerb.GroupOption();
         var command = new Command("hook", "Run a script on a node when it gets or loses a group.") { line, on, group };
-        return new(command, ["add hook /usr/local/bin/got-vip", "add hook 'logger The VIP has left' --on stop"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var hook = new JsonObject { ["on"] = args.GetValue(on) ?? "start", ["command"] = Words(args.GetRequiredValue(line)) };
             var owner = draft.MovableGroup(args.GetValue(group));
@@ -28,7 +28,7 @@ internal static class HookVerbs
         var on = OnOption("The event, if the command alone does not tell which hook is meant.");
         var group = PartVerb.GroupOption();
         var command = new Command("hook", "Remove a group's hook.") { line, on, group };
-        return new(command, ["remove hook /usr/local/bin/got-vip", "remove hook --on stop"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var hooks = draft.MovableGroup(args.GetValue(group)).All("notify").ToList();
             var meant = hooks.FindAll(hook => Runs(hook, args.GetValue(line)) && (args.GetValue(on) ?? hook.Text("on")) == hook.Text("on"));

@@ -15,13 +15,13 @@ internal static class NodeVerbs
     public static PartVerb Add()
     {
         var node = PartVerb.Subject("node", "Its host name, or NAME=ADDRESS.");
-        var addresses = new Argument<string[]>("address") { Description = "One for each unicast path. Default: what its name resolves to." };
+        var addresses = new Argument<string[]>("address") { Description = "One for each unicast path. Default: that of its name." };
         var role = PartVerb.Text("--role", "role", "Default: real-server at a real server's address, and otherwise director.")
             .AcceptOnlyFromAmong("director", "real-server", "member", "witness");
         var priority = new Option<int?>("--priority") { HelpName = "number", Description = "The highest gets the VIPs. Default: 100." };
         var split = SplitOption();
         var command = new Command("node", "Add a node, and show how to set it up.") { node, addresses, role, priority, split };
-        return new(command, ["add node lb3=192.0.2.13", "add node quorum 192.0.2.30 --role witness"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var parts = args.GetRequiredValue(node).Split('=', 2);
             var own = AddressesOf(draft.Topology(), parts[0], [.. parts.Skip(1), .. args.GetValue(addresses) ?? []]);
@@ -38,7 +38,7 @@ internal static class NodeVerbs
         var subject = PartVerb.Subject("node", "Its name.");
         var split = SplitOption();
         var command = new Command("node", "Remove a node, with its preferences and fencing. Its groups move away.") { subject, split };
-        return new(command, ["remove node lb3", "remove node lb3 --accept-split-risk"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var name = args.GetRequiredValue(subject);
             NodeEdits.Remove(draft.Document, Draft.Choose(draft.Document.All("nodes"), name, "node", "its name"));
@@ -50,8 +50,9 @@ internal static class NodeVerbs
             }
 
             SettlePair(draft, args.GetValue(split));
+            var revoke = $"clusterportal delete agent {name} -c {draft.Document.Text("name")}";
             if (draft.HasPortal)
-                draft.NextSteps.Add($"Purge the agent's package on {name}, and run: clusterportal delete agent {name} -c {draft.Document.Text("name")}");
+                draft.NextSteps.Add($"Purge the agent's package on {name}, and run: {revoke}");
         });
     }
 

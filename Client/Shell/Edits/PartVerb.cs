@@ -3,10 +3,12 @@ using System.CommandLine;
 namespace ClusterPortal.Client.Shell.Edits;
 
 /// <summary>What add or remove does for one kind of part.</summary>
-/// <param name="Examples">Whole command lines, without the program's name.</param>
-internal sealed record PartVerb(Command Command, IReadOnlyList<string> Examples, Action<ParseResult, Draft> Apply)
+internal sealed record PartVerb(Command Command, Action<ParseResult, Draft> Apply)
 {
     public static Argument<string> Subject(string name, string description) => new(name) { Description = description };
+
+    public static Argument<string?> OptionalSubject(string name, string description) =>
+        new(name) { Description = description, Arity = ArgumentArity.ZeroOrOne };
 
     public static Option<string?> Text(string name, string value, string description) =>
         new(name) { HelpName = value, Description = description };

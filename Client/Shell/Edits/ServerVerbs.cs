@@ -25,8 +25,7 @@ internal static class ServerVerbs
         {
             servers, service, weight, forwarding,
         };
-        string[] examples = ["add server 192.0.2.23", "add server web3=198.51.100.23:8080 --service http", "add server web1 --weight 3"];
-        return new(command, examples, (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var settings = new JsonObject();
             settings.Put("weight", args.GetValue(weight));
@@ -37,13 +36,13 @@ internal static class ServerVerbs
 
     public static PartVerb Remove()
     {
-        var servers = new Argument<string[]>("server") { Description = "Its name, address or ADDRESS:PORT.", Arity = ArgumentArity.OneOrMore };
+        var servers = new Argument<string[]>("server") { Description = "Its name or ADDRESS[:PORT].", Arity = ArgumentArity.OneOrMore };
         var service = PartVerb.Text("--service", "name", "The virtual service. Default: the only one that has the server.");
         var command = new Command("server", "Remove real servers. Their connections get the service's drainSeconds to end.")
         {
             servers, service,
         };
-        return new(command, ["remove server web2", "remove server 192.0.2.22:80 --service http"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var services = args.GetValue(service) is { } named ? [draft.Service(named)] : draft.Document.All("virtualServices").ToList();
             foreach (var given in args.GetRequiredValue(servers))

@@ -31,12 +31,7 @@ internal sealed class ServiceVerbs
         {
             subject, _balanced.Port, _balanced.Servers, _vip, _check, _balanced.Forwarding, _balanced.Scheduler, _group, _stateless, _name,
         };
-        string[] examples =
-        [
-            "add service 192.0.2.100:443 --server 192.0.2.21 --server 192.0.2.22", "add service 53/udp --server web1 --check dns",
-            "add service nginx.service --stateless",
-        ];
-        return new(command, examples, (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var text = args.GetValue(subject) ?? "";
             var isBalanced = Endpoint(text).Port is not null
@@ -52,7 +47,7 @@ internal sealed class ServiceVerbs
     {
         var subject = PartVerb.Subject("service", "Its name, PORT, VIP:PORT or systemd unit.");
         var command = new Command("service", "Remove a virtual service or a unit. That stops it, so give --allow stop.") { subject };
-        return new(command, ["remove service https --allow stop", "remove service nginx.service --allow stop"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var service = Meant(draft, args.GetRequiredValue(subject));
             if (service["unit"] is not null)
@@ -76,7 +71,7 @@ internal sealed class ServiceVerbs
         return meant switch
         {
             [var only] => only,
-            [] => throw Draft.Refusal($"There is no service {given}. The cluster has: {Draft.Listed(all.Select(one => one.Text("name")))}."),
+            [] => throw Draft.Refusal($"There is no service {given}. The cluster has: {Draft.Names(all)}."),
             _ => throw Draft.Mistake($"{given} means several services. Give one of their names or units: "
                 + $"{Draft.Listed(meant.Select(one => (one["unit"] ?? one["name"])!.ToString()))}."),
         };
@@ -111,7 +106,7 @@ internal sealed class ServiceVerbs
         return vips switch
         {
             [var only] => only.Text("address"),
-            [] => throw Draft.Refusal($"Add the VIP first, with \"add vip {given ?? "ADDRESS"}\". The cluster has: {VipVerbs.Listed(draft)}."),
+            [] => throw Draft.Refusal($"First run \"add vip {given ?? "ADDRESS"}\". The VIPs are: {VipVerbs.Listed(draft)}."),
             _ => throw Draft.Mistake($"Name the VIP with --vip. The cluster has: {VipVerbs.Listed(draft)}."),
         };
     }
@@ -145,7 +140,7 @@ internal sealed class ServiceVerbs
     private void AddUnit(ParseResult args, Draft draft, string text)
     {
         if (text.Length == 0 || Endpoint(text).Address is not null)
-            throw Draft.Mistake("Give a port to balance or a systemd unit, as in \"add service 443 --server web1\" or \"add service nginx\".");
+            throw Draft.Mistake("Give a port to balance or a systemd unit, as in \"add service 443\" or \"add service nginx\".");
         var unit = UnitOf(text);
         var entry = new JsonObject { ["kind"] = "systemd", ["unit"] = unit, ["exclusive"] = !args.GetValue(_stateless) };
         entry.Put("name", args.GetValue(_name));

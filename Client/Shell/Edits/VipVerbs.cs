@@ -16,8 +16,7 @@ internal static class VipVerbs
         var link = PartVerb.Text("--interface", "name", "Default: on each node, the one in the VIP's network.");
         var name = PartVerb.NameOption();
         var command = new Command("vip", "Add a virtual IP address.") { address, group, newGroup, link, name };
-        string[] examples = ["add vip 192.0.2.101/24", "add vip 203.0.113.100/24 --interface eth1 --new-group dmz"];
-        return new(command, examples, (args, draft) =>
+        return new(command, (args, draft) =>
         {
             if (args.GetValue(group) is not null && args.GetValue(newGroup) is not null)
                 throw Draft.Mistake("Give either --group or --new-group.");
@@ -34,14 +33,14 @@ internal static class VipVerbs
     {
         var subject = PartVerb.Subject("vip", "Its address or name.");
         var command = new Command("vip", "Remove a virtual IP address. Its clients lose service, so give --allow stop.") { subject };
-        return new(command, ["remove vip 192.0.2.101 --allow stop"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var given = args.GetRequiredValue(subject);
             var vip = draft.Vips().FirstOrDefault(one => one.Text("name") == given || HasAddress(one, given.Split('/')[0]))
                 ?? throw Draft.Refusal($"There is no VIP {given}. The cluster has: {Listed(draft)}.");
             var services = draft.Document.All("virtualServices").Where(service => HasAddress(service, vip.Text("address"))).ToList();
             if (services.Count > 0)
-                throw Draft.Refusal($"First remove the virtual services on this VIP: {Draft.Listed(services.Select(s => s.Text("name")))}.");
+                throw Draft.Refusal($"First remove the virtual services on this VIP: {Draft.Names(services)}.");
             RemoveResource(vip);
         });
     }

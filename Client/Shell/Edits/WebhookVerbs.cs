@@ -11,7 +11,7 @@ internal static class WebhookVerbs
     {
         var url = PartVerb.Subject("url", "It is stored as a secret.");
         var command = new Command("webhook", "Send alerts to a URL, such as one of Slack or Teams. Only a portal sends them.") { url };
-        return new(command, ["add webhook https://hooks.example.org/T000/XXXX"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             Webhooks(draft).Add((JsonNode)args.GetRequiredValue(url));
             if (draft.HasPortal)
@@ -21,9 +21,9 @@ internal static class WebhookVerbs
 
     public static PartVerb Remove()
     {
-        var subject = new Argument<string?>("url") { Description = "Its URL or host. Default: the only one.", Arity = ArgumentArity.ZeroOrOne };
+        var subject = PartVerb.OptionalSubject("host", "Of its URL. Default: the only one.");
         var command = new Command("webhook", "Stop sending alerts to a URL.") { subject };
-        return new(command, ["remove webhook hooks.example.org"], (args, draft) =>
+        return new(command, (args, draft) =>
         {
             var all = Webhooks(draft);
             var given = args.GetValue(subject);

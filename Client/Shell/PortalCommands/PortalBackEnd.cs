@@ -1,3 +1,6 @@
+using ClusterPortal.Client.Shell.Edits;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.HostSetup;
 using ClusterPortal.Client.Shell.Verbs;
 
 namespace ClusterPortal.Client.Shell.PortalCommands;
@@ -23,7 +26,16 @@ internal sealed class PortalBackEnd(Session session) : IBackEnd
 
     public Task ApplyAsync() => TopologyCommands.ApplyAsync(session);
 
-    public Task EditAsync(EditVerb verb) => TopologyCommands.EditAsync(session, verb.Edits(session.Args));
+    public async Task<Draft> DraftAsync() => await TopologyCommands.DraftAsync(session, await session.ClusterAsync());
+
+    public Task EditAsync(Action<Draft> edit) => TopologyCommands.EditAsync(session, edit);
+
+    public async Task HostSetupAsync()
+    {
+        var topology = (await DraftAsync()).Topology();
+        var own = ThisNode.Read();
+        HostSetupVerb.Print(session.Args, topology, own?.Cluster == topology.Name ? own.Name : null);
+    }
 
     public Task RollbackAsync() => RollbackCommand.RunAsync(session, session.Args.GetValue(ChangeVerbs.RollbackRevision));
 

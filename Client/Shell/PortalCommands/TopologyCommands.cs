@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
@@ -50,14 +51,17 @@ internal static class TopologyCommands
         Report(session, change.Cluster, change.Current is null ? "created" : "unchanged", cluster.Json["revision"]);
     }
 
-    /// <summary>Plans and applies the newest topology with these edits.</summary>
-    public static async Task EditAsync(Session session, TopologyEdits edits)
+    public static async Task<Draft> DraftAsync(Session session, string path) =>
+        new((await session.Portal.GetAsync(path + "/topology")).AsObject()) { HasPortal = true };
+
+    /// <summary>Plans and applies the newest topology with this edit.</summary>
+    public static async Task EditAsync(Session session, Action<Draft> edit)
     {
         var path = await session.ClusterAsync();
         var current = await session.Portal.SendAsync(new(HttpMethod.Get, path));
-        var topology = await session.Portal.GetAsync(path + "/topology");
-        edits.ApplyTo(topology);
-        var (cluster, file) = ($"{current.Json["name"]}", TopologyFile.Edited(topology.ToJsonString()));
+        var draft = await DraftAsync(session, path);
+        edit(draft);
+        var (cluster, file) = ($"{current.Json["name"]}", TopologyFile.Edited(draft.Document.ToJsonString()));
         var forecast = await ForecastAsync(session, cluster, file, current, KeepNothing);
         if (session.Args.GetValue(Flags.DryRun))
             Show(session, forecast, $"No changes: {cluster} has these settings already.", file: file);

@@ -21,6 +21,7 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
         return new(given ?? ActionDefaults.AllowanceOf(verb), parsed.GetValue(Flags.Yes), time, cancel)
         {
             IsAllowGiven = given is not null,
+            IsReview = EditVerb.OpensEditor(parsed),
             TakesNodeOut = verb == OperationKind.OutOfService,
         };
     }
@@ -29,17 +30,24 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
 
     private bool TakesNodeOut { get; init; }
 
+    /// <value>The change comes from an editor, where a slip is easily made, so a person confirms every plan.</value>
+    private bool IsReview { get; init; }
+
     /// <summary>The agent's default for a change of the topology: it may restart and move, but a stop needs --allow.</summary>
     public void RefuseStops(ShownPlan forecast)
     {
+        if (IsReview && Asks)
+            return;
         if (allow is null && Allowance.NeededFor(forecast.Plan.Impacts) == Allowance.Stop)
             throw new CliException(ExitCode.Conflict, "Nothing was changed. Correct the change, or give --allow stop for this outage.");
     }
 
-    /// <summary>For the agent's commands, which never ask. The plan has been printed.</summary>
+    /// <summary>For the agent's commands, which ask only after an editor. The plan has been printed.</summary>
     public Task ProceedAsync(ShownPlan forecast)
     {
         Enforce(forecast);
+        if (IsReview)
+            return AskAsync();
         var isHarmful = forecast.Objections.Count > 0 || Allowance.NeededFor(forecast.Plan.Impacts) == Allowance.Stop;
         return isHarmful ? PauseAsync() : Task.CompletedTask;
     }
@@ -66,7 +74,7 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
         var isSurprising = forecast.Objections.Count + forecast.Plan.Caveats.Count > 0
             || unnamed.Except(forecast.Plan.LatentImpacts).Any(impact => impact.Effect != ImpactEffect.Reset)
             || (!forecast.HasImpacts && forecast.Plan.Moves.Any(move => move.From is not null));
-        if (isSurprising && mayAsk)
+        if (IsReview || (isSurprising && mayAsk))
             await AskAsync();
         else if (isSurprising || unnamed.Count > 0)
             await PauseAsync();

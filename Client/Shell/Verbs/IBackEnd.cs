@@ -1,7 +1,9 @@
+using ClusterPortal.Client.Shell.Edits;
+
 namespace ClusterPortal.Client.Shell.Verbs;
 
 /// <summary>Carries out one run of a shared command: through a portal, or through the agent of this node.</summary>
-internal interface IBackEnd
+internal interface IBackEnd : IEditTarget
 {
     /// <returns>The exit code.</returns>
     Task<int> StatusAsync();
@@ -22,7 +24,7 @@ internal interface IBackEnd
 
     Task ApplyAsync();
 
-    Task EditAsync(EditVerb verb);
+    Task HostSetupAsync();
 
     Task RollbackAsync();
 

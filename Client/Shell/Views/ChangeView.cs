@@ -12,6 +12,8 @@ internal static class ChangeView
     /// <summary>Finding a part's defaults costs one parse for each field, so the parts after these are shown whole.</summary>
     private const int MostShortened = 500;
 
+    private const int LongestBlock = 60;
+
     private static readonly Dictionary<string, JsonTypeInfo> Parts = new(StringComparer.Ordinal)
     {
         ["nodes"] = ContractJson.Default.Node,
@@ -24,6 +26,13 @@ internal static class ChangeView
         ["fenceDevices"] = ContractJson.Default.FenceDevice,
         ["pingGroups"] = ContractJson.Default.PingGroup,
     };
+
+    /// <summary>For a plan, which somebody reads before they answer.</summary>
+    public static IEnumerable<string> Summarised(IReadOnlyList<TopologyChange> changes, bool inWords)
+    {
+        var lines = Summary.Of(changes, KindOf, some => some.SelectMany(change => Shortened(Lines([change], inWords))));
+        return Summary.IsNeeded(changes.Count) ? lines.Prepend($"{changes.Count} changes; --dry-run -o json lists all.") : lines;
+    }
 
     public static List<string> Lines(IReadOnlyList<TopologyChange> changes, bool inWords = false)
     {
@@ -40,6 +49,17 @@ internal static class ChangeView
 
         return lines;
     }
+
+    /// <summary>Such as <c>added /virtualServices/*/realServers/*</c>.</summary>
+    private static string KindOf(TopologyChange change)
+    {
+        var steps = change.Pointer.Split('/');
+        var general = steps.Select((step, i) => i > 0 && Parts.ContainsKey(steps[i - 1]) ? "*" : step);
+        return $"{change.Change} {string.Join('/', general)}";
+    }
+
+    private static List<string> Shortened(List<string> block) => block.Count <= LongestBlock ? block
+        : [.. block.Take(LongestBlock / 2), $"    ... and {block.Count - (LongestBlock / 2)} more lines; --dry-run -o json has all."];
 
     /// <summary>Null for a value of one line.</summary>
     private static IEnumerable<string>? Block(string pointer, string? text, ref int budget)

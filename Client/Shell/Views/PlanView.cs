@@ -27,11 +27,13 @@ internal static class PlanView
 
     public static IEnumerable<string> Details(TopologyPlan plan, bool withStanding, bool inWords = false) =>
     [
-        .. ChangeView.Lines(plan.Changes, inWords),
-        .. plan.Moves.Where(move => move.From is null).Select(Move),
-        .. plan.Hurt.Select(hurt => $"{hurt.Connections} connections of {hurt.Service} on {hurt.Node} "
-            + $"{(hurt.Why == "server-removed" ? "may break" : "break")} ({hurt.Why})."),
-        .. plan.Nodes.SelectMany(node => node.Steps.Select(step => $"{node.Node}: {step.Command}")),
+        .. ChangeView.Summarised(plan.Changes, inWords),
+        .. Summary.Of([.. plan.Moves.Where(move => move.From is null)], move => $"starts on {move.To}", some => some.Select(Move)),
+        .. Summary.Of(plan.Hurt, hurt => $"broken connections ({hurt.Why})", some => some.Select(hurt =>
+            $"{hurt.Connections} connections of {hurt.Service} on {hurt.Node} "
+            + $"{(hurt.Why == "server-removed" ? "may break" : "break")} ({hurt.Why}).")),
+        .. Summary.Of([.. plan.Nodes.SelectMany(node => node.Steps.Select(step => (node.Node, step.Command)))],
+            step => $"commands on {step.Node}", some => some.Select(step => $"{step.Node}: {step.Command}")),
         .. Risks(plan).Where(risk => withStanding || risk.Standing != true)
             .Select(risk => $"{(risk.Standing == true ? "Standing risk" : "Risk")}: {risk.Message} {risk.Remedy}"),
         .. Unsimulated(plan.Readiness),
@@ -44,7 +46,9 @@ internal static class PlanView
         describe ??= problem => $"{problem.Severity}: {(problem.Pointer.Length > 0 ? problem.Pointer + ": " : "")}{problem.Message}";
         var standing = plan.Problems.Where(problem => withStanding && problem.Standing == true);
         var rest = standing.Select(problem => describe(problem) + " (standing)");
-        return plan.Problems.Where(problem => problem.Standing != true).Select(describe).Concat(rest);
+        var fresh = plan.Problems.Where(problem => problem.Standing != true).ToList();
+        var shown = withStanding ? fresh.Select(describe) : Summary.Of(fresh, problem => problem.Code, some => some.Select(describe));
+        return shown.Concat(rest);
     }
 
     private static IReadOnlyList<ReadinessRisk> Risks(TopologyPlan plan) => plan.Readiness?.Risks ?? [];
