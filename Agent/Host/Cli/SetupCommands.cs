@@ -76,6 +76,8 @@ internal sealed class SetupCommands
             WarnOfSplitBrain(topology);
             Start(state, JoinSecret.ForNew(topology), node);
             FirstAnswer.Await(state.Path, Console.Out);
+            if (topology.VirtualServices.Count > 0)
+                Console.WriteLine("\"clusterportal-agent host-setup HOST\" prints what each director and real server still needs.");
             PrintHowToJoin(state, topology, node);
             return ExitCodes.Ok;
 
