@@ -39,7 +39,7 @@ internal sealed class CommandLine(string program, INodeProgram node)
     {
         if (HelpPage.IsWanted(arguments))
         {
-            Terminal.Lines(arguments.Contains("--all") ? HelpPage.All(Build()) : HelpPage.Short());
+            Terminal.Lines(arguments.Contains("--all", StringComparer.Ordinal) ? HelpPage.All(Build()) : HelpPage.Short());
             return (int)(arguments.Count == 0 && IsAgent ? ExitCode.Usage : ExitCode.Ok);
         }
 
@@ -134,7 +134,7 @@ internal sealed class CommandLine(string program, INodeProgram node)
         else if (command is { Subcommands.Count: > 0, Action: null } && parsed is { UnmatchedTokens: [], CommandResult.Parent: not null })
             errors = [$"{command.Name} needs one of: {string.Join(", ", command.Subcommands.Select(one => one.Name))}."];
         errors.ForEach(error => Terminal.Note($"{program}: {error}"));
-        var example = HelpExamples.Of(parsed.CommandResult).FirstOrDefault();
-        Terminal.Note(example is null ? $"See \"{path} --help\"." : $"See \"{path} --help\". For example: {example.Line}");
+        var example = HelpExamples.Of(parsed.CommandResult) is [var first, ..] ? $" For example: {first.Line}" : "";
+        Terminal.Note($"See \"{path} --help\".{example}");
     }
 }

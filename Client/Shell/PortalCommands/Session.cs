@@ -73,7 +73,7 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
             }
             catch (Exception e) when (e is not CliException && Explain(e) is { } failure)
             {
-                throw failure;
+                throw new CliException(failure.Code, failure.Message);
             }
         });
     }
