@@ -228,6 +228,13 @@ public static class NodeWarning
     /// <remarks>file, line and remedy</remarks>
     public const string BadSetting = "bad-setting";
 
+    /// <summary>
+    /// The cluster does not run the <see href="changes.md#run-from-a-file">topology file</see> of this node. The file is broken,
+    /// refused, waiting or outdated, or the secret has changed.
+    /// </summary>
+    /// <remarks>file: why</remarks>
+    public const string FileNotApplied = "file-not-applied";
+
     /// <summary>The node has more than 500 warnings or drift entries.</summary>
     public const string ReportTrimmed = "report-trimmed";
 

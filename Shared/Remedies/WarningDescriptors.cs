@@ -97,6 +97,8 @@ public static class WarningDescriptors
             $"Find out why it keeps failing. The warning ends 5 minutes after the last failure, or when you clear the group's fail count."),
         new(NodeWarning.BadSetting, Warning, WholeDetail,
             $"Correct the line in \"agent.conf\", then run \"clusterportal-agent restart\"."),
+        new(NodeWarning.FileNotApplied, Warning, WholeNode,
+            $"Do what the warning says, and give every node the same file and secret. The cluster keeps its topology meanwhile."),
         new(NodeWarning.ReportTrimmed, Warning, WholeNode, $"Fix the warnings and drift entries that are shown. The others then appear."),
         new(NodeWarning.ReplicaFrozen, Critical, FirstWord,
             $"DRBD has lost its peer, and waits until a majority has recorded that the peer is stale. The warning says what is "

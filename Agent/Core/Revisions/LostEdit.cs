@@ -12,7 +12,8 @@ public sealed record LostEdit(long Number, string WinnerHash, IReadOnlyList<stri
     /// <param name="earlier">The revisions that this node still has, newest first.</param>
     public static LostEdit? Of(RevisionEnvelope displaced, RevisionEnvelope winner, IEnumerable<RevisionEnvelope> earlier)
     {
-        if (RevisionOrder.Continues(winner, displaced))
+        // A first revision is no edit. Its node still has the file, and reports that itself.
+        if (FirstRevision.Is(displaced) || RevisionOrder.Continues(winner, displaced))
             return null;
         var kept = earlier.ToList();
         if (!MayHaveForked(displaced, winner, kept))

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Runtime;
+using ClusterPortal.Agent.Host.Cli.FromFile;
 using ClusterPortal.Agent.Host.Daemon;
 using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Agent.Host.Daemon.Settings;
@@ -47,16 +48,20 @@ internal static partial class RunCommand
             DefaultValueFactory = _ => AgentSettings.DefaultWatchdogSeconds,
         };
         var config = SettingsOption.Create();
+        var fromFile = new RunFileOptions();
         var command = new Command("run", "Run the agent. On SIGTERM it hands its groups over, then exits.")
         {
-            directory, config, watchdog, seconds,
+            fromFile.Topology, fromFile.Secret, fromFile.Once, directory, config, watchdog, seconds,
         };
-        command.SetAction(async (parsed, _) =>
+        command.SetAction(async (parsed, cancel) =>
         {
+            if (parsed.GetValue(fromFile.Once))
+                return await fromFile.ApplyOnceAsync(parsed, parsed.GetRequiredValue(directory), time, cancel);
             NativeHeap.LimitArenas();
             using var stop = new StopSignals();
             AgentSettings Read() => SettingsOption.Read(parsed.GetValue(config), parsed.GetRequiredValue(directory)).With(
-                parsed.GetValue(watchdog), parsed.GetResult(seconds) is { Implicit: false } ? parsed.GetValue(seconds) : null);
+                parsed.GetValue(watchdog), parsed.GetResult(seconds) is { Implicit: false } ? parsed.GetValue(seconds) : null)
+                .WithFiles(parsed.GetValue(fromFile.Topology), parsed.GetValue(fromFile.Secret));
             if (await RunAsync(parsed.GetRequiredValue(directory), Read, time, stop.Token) == End.Replaced && !StandIn.Here)
             {
                 StandIn.WaitUntilItAnswers(parsed.GetRequiredValue(directory), FeedSystemd);
@@ -83,7 +88,8 @@ internal static partial class RunCommand
         BundledAssemblies.LoadAll();
         ProgramPages.ReleasePackedTables();
         var state = StateDirectory.Open(directory);
-        var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
+        var given = read();
+        var identity = Identify(state, given);
         using var inUse = state.LockForAgent();
         using var loggers = AgentLogging.Create(time, state.Secrets);
         var log = loggers.CreateLogger("ClusterPortal.Agent.Host");
@@ -91,16 +97,18 @@ internal static partial class RunCommand
         if (!AgentLimits.Raise())
             LogUnprotected(log);
         FeedSystemd(); // after a restart in place, systemd has been counting since the previous program's last beat
-        var settings = Prepare(read(), log);
+        var settings = Prepare(given, log);
         using var claim = StoredVips.ClaimFilter(state);
         using var kernel = new LinuxKernel(filterIsTaken: claim.IsLost);
         PortalLink? link = null;
         MetricsServer? metrics = null;
+        var follower = ClusterFiles.Of(settings) is { } files ? new FileFollower(state.Path, files, time, log) : null;
         await using var daemon = new AgentDaemon(new DaemonParts(state, identity, AgentStart.NewIncarnation(),
             kernel, IpvsSupport.StandInTable(kernel), PingAsker.Ask, loggers)
         {
             Watchdog = settings.Watchdog is { } device ? (device, TimeSpan.FromSeconds(settings.WatchdogSeconds)) : null,
             SettingsProblems = () => metrics?.Problem is { } problem ? [.. settings.Problems, problem] : settings.Problems,
+            FileWarnings = follower is null ? null : follower.Warnings,
             Resolves = NameWatch.SystemResolves,
             SeesPredecessors = true,
             ProbesVips = settings.ProbesVips,
@@ -123,8 +131,31 @@ internal static partial class RunCommand
         await using var served = metrics = ServeMetrics(settings, daemon, link, time, log);
         using var summary = StandIn.Here ? null : new SummarySocket(state.Path, () => StatusSummary.Of(identity.Node, daemon.View.Read()));
         SystemdNotify.Ready($"{identity.Node} of {identity.Cluster}");
-        await WaitAsync(daemon.Replacement.Replaced, time, stop);
-        return await EndAsync(daemon, link, linked, end, time);
+        var refusal = await ServeAsync(daemon, StandIn.Here ? null : follower, time, stop);
+        var ended = await EndAsync(daemon, link, linked, end, time);
+        return refusal is null || ended == End.Replaced ? ended : throw refusal;
+    }
+
+    private static AgentIdentity Identify(StateDirectory state, AgentSettings settings)
+    {
+        if (ClusterFiles.Of(settings) is { } files)
+            FirstStart.Prepare(state, files, Console.Error);
+        if (state.ReadIdentity() is { } identity)
+            return identity;
+        if ((settings.TopologyFile ?? settings.SecretFile) is null)
+            throw AgentStart.NotEnrolled(state);
+        throw new AgentException("Give both --file and --secret-file, or both file and secret-file in agent.conf.", ExitCodes.Usage);
+    }
+
+    /// <returns>Why the node must not go on; null: it has been stopped or replaced.</returns>
+    private static async Task<AgentException?> ServeAsync(
+        AgentDaemon daemon, FileFollower? follower, TimeProvider time, CancellationToken stop)
+    {
+        using var serving = new CancellationTokenSource();
+        var refused = follower?.Start(daemon, serving.Token) ?? new TaskCompletionSource<AgentException>().Task;
+        await WaitAsync(Task.WhenAny(daemon.Replacement.Replaced, refused), time, stop);
+        await serving.CancelAsync();
+        return refused.IsCompleted && !refused.IsCanceled ? await refused : null;
     }
 
     private static async Task<End> EndAsync(
@@ -212,11 +243,11 @@ internal static partial class RunCommand
         : $"{portal.Text} ({(link is null ? "the agent's key is missing: enrol again" : link.Connected ? "connected" : "not connected")})";
 
     // systemd's watchdog is fed as long as this thread and the pool live; the loop's own lateness is in its counters.
-    private static async Task WaitAsync(Task replaced, TimeProvider time, CancellationToken stop)
+    private static async Task WaitAsync(Task ended, TimeProvider time, CancellationToken stop)
     {
-        while (!stop.IsCancellationRequested && !replaced.IsCompleted)
+        while (!stop.IsCancellationRequested && !ended.IsCompleted)
         {
-            await Task.WhenAny(Task.Delay(Beat, time, stop), replaced);
+            await Task.WhenAny(Task.Delay(Beat, time, stop), ended);
             FeedSystemd();
         }
     }

@@ -84,6 +84,9 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     public AgentMemory Memory => _state.Memory;
 
+    /// <value>The loop's latest, without the other parts' sections; null: it has made none yet.</value>
+    public NodeReport? LatestReport => _state.Board.Latest;
+
     public Replacement Replacement { get; }
 
     public Shutdown Shutdown { get; }
@@ -169,7 +172,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts,
                 _resources.Coordinated,
             _inspection.SupportFiles, () => Memory.Redactor, _alerts, _health.Unserved,
-            new(host.State, Memory, _revisions, status, relay),
+            new(host.State, Memory, _revisions, status, relay, followsFile: host.FileWarnings is not null),
             new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time), _rollouts, _peers.Clocks);
     }
 

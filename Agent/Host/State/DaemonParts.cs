@@ -18,6 +18,9 @@ public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, u
     /// <value>What is wrong in agent.conf.</value>
     public Func<IReadOnlyList<Sentence>> SettingsProblems { get; init; } = () => [];
 
+    /// <value>About the topology file from which the node runs; null: it has none.</value>
+    public Func<IEnumerable<string>>? FileWarnings { get; init; }
+
     /// <value>Whether a host name has an address; null: names are not looked at.</value>
     public Func<string, bool>? Resolves { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using ClusterPortal.Agent.Host.Platform.Storage;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -22,6 +23,8 @@ public sealed class StandaloneState(string folder)
     public bool HasKey => File.Exists(KeyFile);
 
     private string KeyFile => Path.Combine(folder, "signing.key");
+
+    private string FileRecordFile => Path.Combine(folder, "file-record.json");
 
     /// <summary>PKCS #8.</summary>
     public byte[] ReadKey() => AtomicFile.Read(KeyFile);
@@ -94,6 +97,18 @@ public sealed class StandaloneState(string folder)
         {
             // A full disk must not keep the node on an old revision. The other members have the history too.
         }
+    }
+
+    /// <summary>Null: the node has not run from a file, or the record is damaged.</summary>
+    internal FileRecord? ReadFileRecord() =>
+        AtomicFile.ReadJson(FileRecordFile, StateJson.Default.FileRecord).Value is { Last: not null, Former: not null } record ? record : null;
+
+    internal void WriteFileRecord(FileRecord record)
+    {
+        var json = JsonSerializer.Serialize(record, StateJson.Default.FileRecord);
+        var stored = ReadFileRecord();
+        if (stored is null || JsonSerializer.Serialize(stored, StateJson.Default.FileRecord) != json)
+            AtomicFile.Write(FileRecordFile, Encoding.UTF8.GetBytes(json));
     }
 
     private static RevisionEnvelope? Read(string file) => AtomicFile.ReadJson(file, ContractJson.Default.RevisionEnvelope).Value;

@@ -10,6 +10,7 @@ namespace ClusterPortal.Agent.Host.State;
 [JsonSerializable(typeof(AgentIdentity))]
 [JsonSerializable(typeof(AlertRecord))]
 [JsonSerializable(typeof(CoreState))]
+[JsonSerializable(typeof(FileRecord))]
 [JsonSerializable(typeof(HeartbeatKey[]))]
 [JsonSerializable(typeof(LostEdit[]))]
 [JsonSerializable(typeof(StoredSecrets))]

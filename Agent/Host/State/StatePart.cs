@@ -83,5 +83,7 @@ internal sealed class StatePart : IReportSource, IDisposable
             yield return NodeWarning.Of(NodeWarning.StateDamaged, damage);
         foreach (var problem in Host.SettingsProblems())
             yield return NodeWarning.Of(NodeWarning.BadSetting, problem);
+        foreach (var warning in Host.FileWarnings?.Invoke() ?? [])
+            yield return warning;
     }
 }

@@ -45,6 +45,9 @@ public class AgentCluster : IDisposable
     /// <value>Words before the agent's command on a host. What they name must exec or wait for the agent.</value>
     public Func<int, IReadOnlyList<string>> Wrapper { get; set; } = _ => [];
 
+    /// <value>Further options of <c>run</c> on a host.</value>
+    public Func<int, IReadOnlyList<string>> RunOptions { get; set; } = _ => [];
+
     /// <value>The newest revision that this cluster has stored on any host.</value>
     public RevisionEnvelope? Revision { get; private set; }
 
@@ -102,7 +105,8 @@ public class AgentCluster : IDisposable
     public void Start(int host, string? stateDirectory = null)
     {
         File.AppendAllText(LogOf(host), "");
-        string[] command = [.. Wrapper(host), .. AgentProgram.Command, "run", "--state-dir", stateDirectory ?? StateOf(host)];
+        string[] options = ["--state-dir", stateDirectory ?? StateOf(host), .. RunOptions(host)];
+        string[] command = [.. Wrapper(host), .. AgentProgram.Command, "run", .. options];
         // The agent writes the file itself. Through a pipe, its lines would wait for this process's thread pool.
         string[] arguments = ["-c", "exec \"$@\" >>\"$0\" 2>&1", LogOf(host), "ip", "netns", "exec", Network.Host(host), .. command];
         _processes.Add(_agents[host] = Process.Start("sh", arguments));

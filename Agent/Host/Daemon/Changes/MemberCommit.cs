@@ -30,6 +30,12 @@ internal sealed class MemberCommit
 
     public IReadOnlyList<NodeReport> Reports => _present.ConvertAll(member => member.Report);
 
+    /// <value>Every member that answers holds this node's revision.</value>
+    public bool MembersAgree => _agree && _present.Count > 0;
+
+    /// <value>False: an edit would be provisional.</value>
+    public bool HasQuorum => _edit.HasQuorum;
+
     /// <value>False: even the same topology needs a new revision, which ends a fork.</value>
     public bool IsSettled =>
         _agree && !Reports.SelectMany(r => r.Warnings).Any(w => NodeWarning.CodeOf(w) == NodeWarning.RevisionReplaced);

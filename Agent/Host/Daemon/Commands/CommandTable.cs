@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.Inspection.Readiness;
 using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -55,6 +56,7 @@ internal sealed class CommandTable(
             Member: c => members.Check(c, drafts, cutOver.Observing)),
         new(Members.HeldVerb, Member: members.Held),
         new(Members.StoreVerb, Member: members.Store),
+        new(FileRecord.Verb, Member: _ => members.FileRecord()),
         new(Members.AskVerb, Socket: call => members.Ask(call.Request, call.AsMember)),
         new(RolloutDriver.Verb, Socket: call => rollouts.Answer(call.Request), Member: c => new(rollouts.AnswerMember(c, node))),
         new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },

@@ -11,7 +11,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 
 /// <summary>The daemon's part in a commit without a portal. The command line plans and signs it, in a process of its own.</summary>
 internal sealed class MemberCommands(
-    StateDirectory state, AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay)
+    StateDirectory state, AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay, bool followsFile)
 {
     private const int MostFacts = 500;
     private const int MostSearched = 5_000;
@@ -50,6 +50,11 @@ internal sealed class MemberCommands(
             return new(new CommandResult(Ok: true));
         }
     }
+
+    /// <summary>A node that no longer runs from a file still has the record, but no say.</summary>
+    public RelayAnswer FileRecord() => followsFile && state.Standalone.ReadFileRecord() is { } record
+        ? new(new CommandResult(Ok: true, Findings: [JsonSerializer.Serialize(record, StateJson.Default.FileRecord)]))
+        : new(new CommandResult(Ok: false));
 
     public RelayAnswer CutOver(AgentCommand command, CutOverCommands steps) =>
         Refusal() ?? new(steps.StepInTurnAsync(command.Id, command).GetAwaiter().GetResult());

@@ -25,6 +25,11 @@ public sealed class AgentSettings
 
     public Uri? Proxy { get; private set; }
 
+    /// <value>The topology that the node runs from, with <see cref="SecretFile"/>.</value>
+    public string? TopologyFile { get; private set; }
+
+    public string? SecretFile { get; private set; }
+
     public string? Watchdog { get; private set; }
 
     public int WatchdogSeconds { get; private set; } = DefaultWatchdogSeconds;
@@ -68,6 +73,16 @@ public sealed class AgentSettings
         return this;
     }
 
+    /// <summary>Applies the flags for a start from a file. Half of the pair is reported like a bad line.</summary>
+    public AgentSettings WithFiles(string? topology, string? secret)
+    {
+        TopologyFile = topology ?? TopologyFile;
+        SecretFile = secret ?? SecretFile;
+        if (string.IsNullOrEmpty(TopologyFile) != string.IsNullOrEmpty(SecretFile))
+            _problems.Add($"file and secret-file work only together, so give both");
+        return this;
+    }
+
     private Sentence? Take(string line)
     {
         if (line is "" or ['#', ..])
@@ -80,6 +95,14 @@ public sealed class AgentSettings
         switch (key)
         {
             case "portal" or "ca-file" or "proxy" or "watchdog" or "watchdog-seconds" or "metrics" or "probe-vips" when value.Length == 0:
+                return null;
+            case "file" or "secret-file" when value.Length == 0:
+                return null;
+            case "file" when value[0] == '/':
+                TopologyFile = value;
+                return null;
+            case "secret-file" when value[0] == '/':
+                SecretFile = value;
                 return null;
             case "portal" when IsPortal(value):
                 Portal = value;
@@ -114,6 +137,8 @@ public sealed class AgentSettings
         {
             "portal" => "https://portal.example:5443",
             "ca-file" => "/etc/clusterportal/ca.pem",
+            "file" => "/etc/clusterportal/cluster.yaml",
+            "secret-file" => "/etc/clusterportal/secret",
             "proxy" => "http://proxy.example:3128",
             "watchdog" => "/dev/watchdog",
             "metrics" => "192.0.2.11:9469",
@@ -125,8 +150,8 @@ public sealed class AgentSettings
         return key == "watchdog-seconds" ? (Sentence)$"give watchdog-seconds a whole number from 2 to 3600" : Unknown();
     }
 
-    private static Sentence Unknown() =>
-        (Sentence)$"write key = value with one of the keys portal, ca-file, proxy, metrics, probe-vips, watchdog and watchdog-seconds";
+    private static Sentence Unknown() => (Sentence)
+        $"write key = value with one of the keys portal, ca-file, proxy, file, secret-file, metrics, probe-vips, watchdog and watchdog-seconds";
 
     private static bool IsPortal(string value)
     {

@@ -67,6 +67,10 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
     /// <summary>Null: no answer in time.</summary>
     public CommandResult? Ask(string node, AgentCommand command) => ask([node], command).GetValueOrDefault(node)?.Result;
 
+    /// <summary>By node. One that does not answer in time is missing.</summary>
+    public Dictionary<string, CommandResult> Ask(IReadOnlyList<string> nodes, AgentCommand command) =>
+        ask(nodes, command).ToDictionary(answer => answer.Key, answer => answer.Value.Result, StringComparer.Ordinal);
+
     public DraftAnswer? Check(string node, DraftCheck draft) => Ask(node, new(Guid.Empty, DraftCheck.Verb) { Draft = draft })?.Draft;
 
     /// <summary>The first member decides between simultaneous changes: it stores only one in the place of its revision.</summary>
