@@ -16,6 +16,13 @@ public sealed partial class Machine
 
     internal List<LostEdit> LostEdits { get; } = [];
 
+    /// <summary>It has no state, and makes a first revision of its own file.</summary>
+    internal void StartFromFile(int revision)
+    {
+        _revision = revision;
+        _earlier.Clear();
+    }
+
     internal void TakeFromMember(int revision, string sender)
     {
         if (Envelope is { } held && cluster.EnvelopeOf(revision) is { } offered

@@ -18,7 +18,8 @@ public sealed class FileChangeTests
         hosts.WaitUntilAllRun("second");
 
         hosts.WriteText(hosts.Text("third") + "  preferences: [{ node: x, score: 1 }]\n", 2);
-        hosts.WaitForStatus(1, "cluster-2.yaml:13:");
+        hosts.WaitForProblem(2, "cluster-2.yaml:13:");
+        Assert.Matches("b warns: file-not-applied .* There is no node x", hosts.Command(1, "status"));
         hosts.WriteText(hosts.Text("third") + "  disabled: true\n", 2);
         hosts.WaitForProblem(2, "--allow stop");
         hosts.Write("first", 2);

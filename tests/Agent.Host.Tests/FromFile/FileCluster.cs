@@ -64,6 +64,7 @@ internal sealed class FileCluster : AgentCluster
 
     public void PowerOff(int host)
     {
+        this[host].Kill(entireProcessTree: true);
         Kill(host);
         Network.Reboot(host);
     }

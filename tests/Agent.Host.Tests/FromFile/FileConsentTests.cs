@@ -75,7 +75,8 @@ public sealed class FileConsentTests
                     return;
                 if (_left.Contains(own.Present) && _nodes.Any(record => record.Present != own.Present))
                     Undone = $"node {node} has replaced {InForce} by {own.Present}";
-                _left.Add(InForce);
+                if (_nodes.Any(record => record.HasRun(InForce)))
+                    _left.Add(InForce);
                 InForce = own.Present;
             }
 

@@ -16,6 +16,7 @@ internal static class Actions
     {
         var known = new Vocabulary<Stage>();
         MemberEdits.AddActions(known);
+        FileStarts.AddActions(known);
         DatabaseSentences.AddActions(known);
         known.Add("after {time...}", (s, a) => s.Run(Words.Time(a[0])));
         known.Add("start", (s, _) => s.Start());

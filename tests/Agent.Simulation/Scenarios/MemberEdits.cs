@@ -37,19 +37,34 @@ internal static class MemberEdits
     private static void Apply(Stage stage, Machine on, string changes)
     {
         var (cluster, held) = (stage.Cluster, on.Envelope ?? throw new FormatException("a portal manages this cluster"));
-        var present = on.Topology.Nodes.Select(node => cluster[node.Name]).Where(other => other.Healthy
-            && cluster.Network.Open(on.Index, other.Index) && cluster.Network.Open(other.Index, on.Index)).ToList();
+        var present = Answering(cluster, on);
         if (!on.Healthy || present.Exists(other => other.Envelope!.Number > held.Number))
             throw new FormatException($"{on.Name} does not answer, or is behind");
-        var draft = Declarations.Of(changes, on.Topology).Topology;
-        var reports = present.ConvertAll(member => stage.Report(member.Name).Membership);
-        var lineage = new MemberEdit(held, on.Topology, present.ConvertAll(member => member.Name), reports)
-            .Next(draft, agree: present.TrueForAll(member => member.Envelope!.Hash == held.Hash));
-        var next = cluster.AddRevision(Envelope(lineage.EditedAs, held.Hash, draft) with { Lineage = lineage });
+        Commit(stage, on, Declarations.Of(changes, on.Topology).Topology);
+    }
+
+    public static List<Machine> Answering(Cluster cluster, Machine on) =>
+    [
+        .. on.Topology.Nodes.Select(node => cluster[node.Name])
+            .Where(other => other.Healthy && cluster.Network.Open(on.Index, other.Index) && cluster.Network.Open(other.Index, on.Index)),
+    ];
+
+    public static MemberEdit EditOn(Stage stage, Machine on)
+    {
+        var names = Answering(stage.Cluster, on).ConvertAll(member => member.Name);
+        return new(on.Envelope!, on.Topology, names, names.ConvertAll(name => stage.Report(name).Membership));
+    }
+
+    public static void Commit(Stage stage, Machine on, ClusterTopology draft)
+    {
+        var held = on.Envelope!;
+        var present = Answering(stage.Cluster, on);
+        var lineage = EditOn(stage, on).Next(draft, agree: present.TrueForAll(member => member.Envelope!.Hash == held.Hash));
+        var next = stage.Cluster.AddRevision(Envelope(lineage.EditedAs, held.Hash, draft) with { Lineage = lineage });
         present.ForEach(member => member.StoreEdit(next, member.Envelope));
     }
 
-    private static RevisionEnvelope Envelope(long number, string previous, ClusterTopology topology)
+    public static RevisionEnvelope Envelope(long number, string previous, ClusterTopology topology)
     {
         var document = CanonicalJson.Write(topology);
         var hash = TopologyHash.Compute(previous, document);

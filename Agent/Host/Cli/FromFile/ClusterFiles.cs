@@ -16,5 +16,12 @@ internal sealed record ClusterFiles(string Topology, string Secret)
     };
 
     /// <exception cref="AgentException">It cannot be read.</exception>
-    public TopologyFile ReadTopology() => new(Topology, TopologyInput.ReadText(Topology));
+    public TopologyFile ReadTopology()
+    {
+        var text = TopologyInput.ReadText(Topology);
+        // The parser's error would quote a single word, which may be the secret.
+        if (!string.IsNullOrWhiteSpace(text) && !text.Contains(':', StringComparison.Ordinal))
+            throw new AgentException($"{Topology} is no topology. Check that it is not the secret's file.", ExitCodes.ConfigErrors);
+        return new(Topology, text);
+    }
 }

@@ -37,7 +37,8 @@ internal sealed class FileChange(StateDirectory state, ClusterFiles files, TextW
         }
         catch (Exception e) when (e is AgentException or IOException or UnauthorizedAccessException)
         {
-            return e.Message;
+            // A file's warnings would hide its errors.
+            return string.Join('\n', e.Message.Split('\n').Where(line => !line.Contains(": warning: ", StringComparison.Ordinal)));
         }
     }
 

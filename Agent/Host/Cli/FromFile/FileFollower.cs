@@ -21,6 +21,9 @@ internal sealed partial class FileFollower(string stateDirectory, ClusterFiles f
     /// <summary>The agent's own rollout goes on after it.</summary>
     private static readonly TimeSpan LongestChange = TimeSpan.FromMinutes(30);
 
+    /// <summary>An agent that is not native optimises all its code before it runs, which a short process does not need.</summary>
+    private static readonly Dictionary<string, string> QuickStart = new(StringComparer.Ordinal) { ["DOTNET_TieredCompilation"] = "1" };
+
     private volatile string? _problem;
 
     public IEnumerable<string> Warnings() =>
@@ -115,7 +118,7 @@ internal sealed partial class FileFollower(string stateDirectory, ClusterFiles f
         var line = ProcessImage.CommandLine;
         string[] program = [Environment.ProcessPath ?? line[0], .. line.Skip(1).TakeWhile(word => word != "run")];
         var arguments = RunFileOptions.ToApplyOnce(stateDirectory, files);
-        var result = ProgramRun.Run(new ProgramCall([.. program, .. arguments]), LongestChange, end);
+        var result = ProgramRun.Run(new ProgramCall([.. program, .. arguments]) { Environment = QuickStart }, LongestChange, end);
         end.ThrowIfCancellationRequested();
         var problem = ProblemIn(result);
         var isRepeated = problem is not null && problem == _problem;
