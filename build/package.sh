@@ -13,6 +13,8 @@ source "$packaging/deb.sh"
 source "$packaging/rpm.sh"
 # shellcheck source=build/packaging/collection.sh
 source "$packaging/collection.sh"
+# shellcheck source=build/packaging/image.sh
+source "$packaging/image.sh"
 
 # Once the CLI's package is removed, that of the agent or the portal provides the command again.
 # shellcheck disable=SC2016 # for the package's scripts
@@ -28,10 +30,10 @@ declare -A description_of=(
 
 package_usage() {
   cat <<'TEXT'
-usage: ./portal package [--arch x64|arm64] [--sign KEY] [agent|cli|server|ansible...]
+usage: ./portal package [--arch x64|arm64] [--sign KEY] [agent|image|cli|server|ansible...]
        ./portal sign KEY [PACKAGES [REPOSITORY]]
 
-"package" writes .deb, .rpm, tar archives and the Ansible collection to out/packages (default: everything).
+"package" writes .deb, .rpm, tar archives, the agent's container image and the Ansible collection to out/packages (default: everything).
 With a GnuPG key, it also writes signed apt and dnf repositories to out/repository.
 "sign" makes those repositories of existing packages, without the .NET SDK.
 TEXT
@@ -43,15 +45,16 @@ package() {
     case $1 in
       --arch) [[ ${2:-} =~ ^(x64|arm64)$ ]] || fail "--arch takes x64 or arm64."; archs+=("$2"); shift ;;
       --sign) [ -n "${2:-}" ] || fail "--sign takes the fingerprint or the mail address of a GnuPG key."; key=$2; shift ;;
-      agent | cli | server | ansible) wanted+=("$1") ;;
+      agent | image | cli | server | ansible) wanted+=("$1") ;;
       help | -h | --help) package_usage; return ;;
       *) package_usage >&2; fail "\"package\" has no argument \"$1\"." ;;
     esac
     shift
   done
   [ ${#archs[@]} -gt 0 ] || archs=(x64 arm64)
-  [ ${#wanted[@]} -gt 0 ] || wanted=(agent cli server ansible)
+  [ ${#wanted[@]} -gt 0 ] || wanted=(agent image cli server ansible)
   [[ " ${wanted[*]} " != *" server "* ]] || wanted+=(agent) # the portal serves it to new nodes
+  [[ " ${wanted[*]} " != *" image "* ]] || wanted+=(agent)
   check_sdk
   check_space "$root" 3000
   install_packages "dpkg|makes .deb files|have dpkg-deb" "rpm|makes .rpm files|have rpmbuild" "binutils|reads programs|have readelf"
@@ -70,6 +73,7 @@ package() {
     [[ " ${wanted[*]} " == *" $program "* ]] || continue
     for arch in "${archs[@]}"; do package_program; done
   done
+  [[ " ${wanted[*]} " != *" image "* ]] || for arch in "${archs[@]}"; do package_image; done
   [[ " ${wanted[*]} " != *" ansible "* ]] || package_collection
   write_checksums "$packages"
   step "Packages in $packages"
