@@ -8,6 +8,7 @@ usage: ./portal machines VERB
   build                       install the guests' Debian; "up" does it when needed
   up LAB COUNT                create the network namespace LAB, boot the guests LAB1 to LABCOUNT (at most 9) and wait for them
      [--kernels N]            only the first N boot a kernel; the others run systemd in namespaces, which costs far less
+     [--containers]           those in namespaces can run Docker and Podman
      [NAME[=A[,B]]...]        their names instead, each with a further address for eth0 and for eth1
   run LAB I LINE              run a shell line as root in guest I; standard input and the exit code are passed on
   copy LAB I FILE... FOLDER   copy files or folders into a folder of guest I

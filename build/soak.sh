@@ -23,7 +23,7 @@ The verbs with real agents, peers or guests need root. "./portal test NAME" runs
                     follow the PostgreSQL guide with versions 13 and 18, in both layouts of the settings
   standbys [all|pair|lvs|postgresql [FAULTS]]
                     break a standby, cut the owner's power, and compare the status with a client; FAULTS is a pattern of names
-  compose           run the commands of docker-compose.yml with Docker, in a guest
+  compose           run the commands of docker-compose.yml with Docker
   fuzz [MINUTES]    fuzz the importers with AFL++ (default: 10 minutes)
 TEXT
 }

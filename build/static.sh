@@ -29,7 +29,7 @@ check_migrations() {
 # The lab's other Python files are older than this check.
 check_lab_types() {
   MYPYPATH=build/guides mypy --check-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
-    build/guides/{arm64,fence_machines,kinds,numbered,qemu,rocky}.py build/ledger/{draws,mistakes,servers}.py
+    build/guides/{arm64,fence_machines,kinds,kubernetes,numbered,qemu,rocky}.py build/ledger/{draws,mistakes,servers}.py
   MYPYPATH=build/guides mypy --check-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
     build/neglect/{run,*.py}
 }

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs in the guest of "./portal soak compose": follows the header of docker-compose.yml, and checks what it promises.
+# Runs on the host of "./portal soak compose": follows the header of docker-compose.yml, and checks what it promises.
 set -euo pipefail
 # shellcheck source=build/common.sh
 source "${0%/*}/common.sh"

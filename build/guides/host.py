@@ -14,7 +14,8 @@ HERE = Path(__file__).resolve().parent
 LOGIN = ("env -i HOME=/root USER=root LOGNAME=root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive "
          "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin").split()
 # The kernel is shared with this machine.
-CONFINED = ["setpriv", "--bounding-set=-sys_time,-sys_module,-sys_rawio,-syslog,-mknod,-audit_control,-audit_read,-wake_alarm"]
+WITHHELD = "-sys_time,-sys_module,-sys_rawio,-syslog,-audit_control,-audit_read,-wake_alarm"
+CONTAINERS = "containers"
 # systemd counts firewalld as started before it has loaded its rules. In a guest, that can take another half minute.
 BOOTED = """
 systemctl is-system-running --wait | grep -qxE 'running|degraded' || exit
@@ -36,6 +37,7 @@ class Host:
         self.addresses = [word for word in words if word[0].isdigit()]
         self.bmc = next((word[4:] for word in words if word.startswith("bmc=")), None)
         self.family = RHEL if "rocky" in words else DEBIAN
+        self.runs_containers = CONTAINERS in words
         self.folder = lab.folder / "hosts" / name
         self.group = Group(f"{lab.name}/{name}")
         self.scope = Group(f"{lab.name}/{name}/init.scope")
@@ -44,9 +46,18 @@ class Host:
     def disk(self):
         return self.folder / "disk"
 
+    @property
+    def disk_size(self) -> str:
+        return "16G" if self.runs_containers else "4G"
+
+    @property
+    def confined(self) -> list[str]:
+        """Docker gives each container CAP_MKNOD, and fails if it lacks that itself."""
+        return ["setpriv", f"--bounding-set={WITHHELD}" + ("" if self.runs_containers else ",-mknod")]
+
     def create(self):
         self.folder.mkdir(parents=True)
-        run(*"mke2fs -q -t ext4 -m 0 -O ^has_journal".split(), self.disk, "4G", stdout=subprocess.DEVNULL)
+        run(*"mke2fs -q -t ext4 -m 0 -O ^has_journal".split(), self.disk, self.disk_size, stdout=subprocess.DEVNULL)
         gateway = network(self.addresses[0]) + ".1"
         names = "".join(f"{host.addresses[0]} {host.name}\n" for host in self.lab.hosts.values())
         etc = self.lab.share / "etc" / self.name
@@ -86,8 +97,8 @@ class Host:
                 self.group.start(self.folder / "console.log", *self.lab.in_router(*self.machine()))
 
     def environment(self):
-        return [*LOGIN, f"lab={self.lab.folder}", f"host={self.name}", f"confined={' '.join(CONFINED)}",
-                "links=" + "\n".join(map(" ".join, self.links()))]
+        return [*LOGIN, f"lab={self.lab.folder}", f"host={self.name}", f"confined={' '.join(self.confined)}",
+                f"containers={'yes' if self.runs_containers else ''}", "links=" + "\n".join(map(" ".join, self.links()))]
 
     def machine(self):
         return [*self.environment(), "unshare", "--cgroup", HERE / "machine", "power"]
@@ -121,7 +132,7 @@ class Host:
             raise Failure(f"{self.name} is off. Its console: {(self.folder / 'console.log').read_text(errors='replace')[-2000:]}")
 
     def command(self, line):
-        return self.scope.command("nsenter", "--target", self.init(), "--all", *LOGIN, *CONFINED, "bash", "-c", "cd\n" + line)
+        return self.scope.command("nsenter", "--target", self.init(), "--all", *LOGIN, *self.confined, "bash", "-c", "cd\n" + line)
 
     def init(self):
         """The process id of its systemd."""

@@ -91,6 +91,8 @@ class Lab:
             shutil.copy(file, self.share)
         if PREVIOUS_PACKAGES.exists():
             shutil.copytree(PREVIOUS_PACKAGES, self.share / "previous")
+        for image in Path(packages).glob(f"clusterportal-image-*-{'x64' if ARCHITECTURE == 'amd64' else ARCHITECTURE}.tar.gz"):
+            shutil.copy(image, self.share)
         package = next(self.share.glob("clusterportal-agent_*"), None)
         if not package:
             raise Failure(f"{packages} lacks the agent's .deb. Run: ./portal package")

@@ -25,8 +25,9 @@ class BootSettings:
     life_seconds: int
 
 
-def words_of(number: int, more_addresses: str) -> list[str]:
-    return [*(f"{network}.{number}" for network in NETWORKS), f"bmc={NETWORKS[-1]}.10{number}", f"numbered={more_addresses}"]
+def words_of(number: int, more_addresses: str, traits: list[str]) -> list[str]:
+    addresses = [f"{network}.{number}" for network in NETWORKS]
+    return [*addresses, f"bmc={NETWORKS[-1]}.10{number}", *traits, f"numbered={more_addresses}"]
 
 
 class NumberedHost(Guest):
@@ -54,7 +55,7 @@ class NumberedHost(Guest):
         for n, address in [*enumerate(self.addresses), *enumerate(self.more_addresses)]:
             with open(etc / f"network/interfaces.d/eth{n}", "a") as file:
                 file.write(f"auto eth{n}\niface eth{n} inet static\n address {address}/24\n")
-        run(*"mke2fs -q -t ext4 -m 0 -O ^has_journal -d".split(), files, self.disk, "4G", stdout=subprocess.DEVNULL)
+        run(*"mke2fs -q -t ext4 -m 0 -O ^has_journal -d".split(), files, self.disk, self.disk_size, stdout=subprocess.DEVNULL)
 
     def prepare_for(self, line: str) -> None:
         """No command changes this host's kernel."""

@@ -3,6 +3,8 @@ FROM debian:13-slim
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libicu76
 COPY . /usr/share/dotnet
 RUN ln -s /usr/share/dotnet/dotnet /usr/bin/dotnet
-# The package source may be a mirror whose certificate only the host trusts. The soak mounts the host's bundle here.
-ENV SSL_CERT_FILE=/run/host-certificates.crt NUGET_CERT_REVOCATION_MODE=offline DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# The lab cannot reach NuGet, so the only package source is a folder.
+COPY --from=nuget . /opt/nuget
+RUN dotnet nuget remove source nuget.org && dotnet nuget add source /opt/nuget
+ENV NUGET_CERT_REVOCATION_MODE=offline DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 ENV DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=1
