@@ -58,7 +58,7 @@ public static class WarningDescriptors
             + $"each node has the address that the topology gives it."),
         new(NodeWarning.OtherCluster, Critical, FirstWord,
             $"Keep the cluster that serves the VIPs. On the other node, stop the agent and run \"clusterportal-agent join --replace\" "
-            + $"with that cluster's secret. With a portal, enrol the node again."),
+            + $"with that cluster's secret. If it runs from a file, correct its secret instead. With a portal, enrol the node again."),
         new(NodeWarning.ForeignAddress, Warning, WholeDetail,
             $"If the host needs the address, remove the VIP from the topology. Otherwise remove the address with \"ip address "
             + $"delete\", and from the host's network configuration."),

@@ -39,9 +39,11 @@ build_image_base() { # archive
   rm -rf "$release/work"
   mkdir -p "$release/work" "$(dirname "$1")"
   # shellcheck disable=SC2016 # the hook's shell expands them
+  local describe='dpkg-deb -f "$deb" | sed "1a Status: install ok installed"; echo'
+  # shellcheck disable=SC2016
   mmdebstrap --quiet --mode=chrootless --skip=check/chrootless --variant=extract --architectures="${deb_arch_of[$arch]}" \
     --aptopt='Acquire::Retries "3"' --keyring="$keyring" --include="$image_packages" \
-    --extract-hook='for deb in "$1"/var/cache/apt/archives/*.deb; do dpkg-deb -f "$deb" | sed "1a Status: install ok installed"; echo; done >"$1/packages"' \
+    --extract-hook='for deb in "$1"/var/cache/apt/archives/*.deb; do '"$describe"'; done >"$1/packages"' \
     trixie "$tree" "deb $mirror/debian trixie main" "deb $mirror/debian-security trixie-security main" </dev/null ||
     fail "Debian could not be fetched for the image: see the messages above. To leave it out: ./portal package agent cli server ansible"
   (cd "$tree" && configure_image_base)
@@ -63,7 +65,7 @@ configure_image_base() {
 stage_image_agent() { # tree, the agent's archive
   mkdir -p "$1"/{etc/clusterportal,usr/bin,var/lib/clusterportal-agent}
   chmod 0700 "$1/var/lib/clusterportal-agent"
-  tar -x -f "$2" -C "$1" --wildcards clusterportal-agent usr/sbin usr/share/doc 'usr/lib/clusterportal/aws-*' 'usr/lib/clusterportal/hetzner-*'
+  tar -x -f "$2" -C "$1" clusterportal-agent usr/sbin usr/share/doc
   rm "$1/clusterportal-agent"
   ln -s ../sbin/clusterportal-agent "$1/usr/bin/clusterportal"
 }
@@ -85,7 +87,7 @@ write_image_description() {
     "Labels": { "org.opencontainers.image.title": "clusterportal-agent", "org.opencontainers.image.version": "$version" }
   },
   "rootfs": { "type": "layers", "diff_ids": ["sha256:$(sha256_of debian.tar)", "sha256:$(sha256_of agent.tar)"] },
-  "history": [{ "created": "$created", "created_by": "Debian 13" }, { "created": "$created", "created_by": "clusterportal-agent $version" }]
+  "history": [{ "created": "$created", "created_by": "Debian 13" }, { "created": "$created", "created_by": "The agent" }]
 }
 JSON
   config=$(sha256_of config).json

@@ -32,7 +32,8 @@ internal sealed record FileRecord(string Last, FileOutcome Outcome, IReadOnlyLis
     public static FileRecord OfFirst(string version) => new(version, FileOutcome.First, []) { Present = version };
 
     /// <summary>Whether the cluster is known to have run that version.</summary>
-    public bool HasRun(string version) => Former.Contains(version, StringComparer.Ordinal) || (version == Last && Outcome != FileOutcome.First);
+    public bool HasRun(string version) =>
+        Former.Contains(version, StringComparer.Ordinal) || (version == Last && Outcome != FileOutcome.First);
 
     /// <summary>The record after the present version has been dealt with.</summary>
     public FileRecord After(FileOutcome outcome)

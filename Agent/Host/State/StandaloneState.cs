@@ -100,8 +100,11 @@ public sealed class StandaloneState(string folder)
     }
 
     /// <summary>Null: the node has not run from a file, or the record is damaged.</summary>
-    internal FileRecord? ReadFileRecord() =>
-        AtomicFile.ReadJson(FileRecordFile, StateJson.Default.FileRecord).Value is { Last: not null, Former: not null } record ? record : null;
+    internal FileRecord? ReadFileRecord()
+    {
+        var record = AtomicFile.ReadJson(FileRecordFile, StateJson.Default.FileRecord).Value;
+        return record is { Last: not null, Former: not null } ? record : null;
+    }
 
     internal void WriteFileRecord(FileRecord record)
     {

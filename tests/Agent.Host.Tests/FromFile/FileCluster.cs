@@ -32,7 +32,8 @@ internal sealed class FileCluster : AgentCluster
     {
         var count = nodes ?? _nodes;
         var listed = Enumerable.Range(1, count).Select(host =>
-            $"- {{ name: {NameOf(host)}, priority: {110 - host}, roles: [director], addresses: [{{ path: lan, address: 10.88.1.{host} }}] }}");
+            $"- {{ name: {NameOf(host)}, priority: {110 - host}, roles: [director], "
+            + $"addresses: [{{ path: lan, address: 10.88.1.{host} }}] }}");
         return $$"""
             name: web
             description: {{description}}

@@ -13,7 +13,7 @@ public sealed class SharedSecretTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>From: openssl kdf -keylen N -kdfopt digest:SHA256 -kdfopt key:TEXT -kdfopt salt:web -kdfopt "info:ClusterPortal …" HKDF</summary>
+    /// <summary>The expected values are from <c>openssl kdf</c>.</summary>
     [Theory]
     [InlineData(Text)]
     [InlineData(Text + "\n")]
@@ -23,7 +23,8 @@ public sealed class SharedSecretTests : IDisposable
         var derived = Read(Encoding.UTF8.GetBytes(saved)).WithFirstRevision(new ClusterTopology { Name = "web", Nodes = [] });
 
         Assert.Equal("74388c854fe87cc9fbf3e2e52aa0c329", derived.Revision.ClusterId.ToString("N"));
-        Assert.Equal("003756498db7282c0a7fd6c317c969ce6f9a732d92270da2127f3f393ca7601e", Convert.ToHexStringLower(Convert.FromBase64String(derived.Keys.Keys[0].Secret)));
+        Assert.Equal("003756498db7282c0a7fd6c317c969ce6f9a732d92270da2127f3f393ca7601e",
+            Convert.ToHexStringLower(Convert.FromBase64String(derived.Keys.Keys[0].Secret)));
         Assert.Equal(RevisionVerdict.Valid, RevisionSigning.Verify(derived.Revision,
             "MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEiBKyUyz9jYIMpkmfOXQjdmuKKFqJ"
             + "anJMwCbSoAODz8Pp0o38QVmSalEGuMKJiXnNPZZNWszaEpgtgh3CtmM2Yg=="));

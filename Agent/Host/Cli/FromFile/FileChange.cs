@@ -113,7 +113,7 @@ internal sealed class FileChange(StateDirectory state, ClusterFiles files, TextW
         if (silent.Count > 0 && FirstRevision.IsConfirmed(held.Revision))
         {
             return $"It waits for an answer from {string.Join(", ", silent)}. To apply it now, run: "
-                + $"clusterportal-agent apply -f {files.Topology} --without {string.Join(" --without ", silent)}";
+                + $"clusterportal apply -f {files.Topology} --without {string.Join(" --without ", silent)}";
         }
 
         if (!new MemberCommit(held, _members).MembersAgree)
@@ -127,7 +127,8 @@ internal sealed class FileChange(StateDirectory state, ClusterFiles files, TextW
             answer is { Ok: true, Findings: [var json] } ? JsonSerializer.Deserialize(json, StateJson.Default.FileRecord) : null;
     }
 
-    private async Task<string?> ApplyAsync(FileRecord record, JoinSecret held, ClusterTopology meant, TopologyFile file, CancellationToken cancel)
+    private async Task<string?> ApplyAsync(
+        FileRecord record, JoinSecret held, ClusterTopology meant, TopologyFile file, CancellationToken cancel)
     {
         using var rollout = new RolloutFollower(state, seconds: null, isStrict: true, time);
         var change = new MemberChange(held, _members, output)
@@ -153,7 +154,7 @@ internal sealed class FileChange(StateDirectory state, ClusterFiles files, TextW
         catch (CliException e) when (e.Code == ExitCode.Conflict)
         {
             return $"It could cause an outage. {string.Join(' ', e.Details)} To accept that, run: "
-                + $"clusterportal-agent apply -f {files.Topology} --allow stop";
+                + $"clusterportal apply -f {files.Topology} --allow stop";
         }
     }
 }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Cli.FromFile;
 
-/// <summary>Starts a <see cref="FileChange"/> whenever the files or the cluster have changed, and keeps its answer for the status.</summary>
+/// <summary>Starts a <see cref="FileChange"/> when the files or the cluster change, and keeps its answer for the status.</summary>
 internal sealed partial class FileFollower(string stateDirectory, ClusterFiles files, TimeProvider time, ILogger log)
 {
     private const int LongestProblem = 1_000;

@@ -73,6 +73,6 @@ internal sealed class SharedSecret
         return Encoding.UTF8.GetBytes(text.Trim(' ', '\t', '\r', '\n'));
     }
 
-    private byte[] Derive(string cluster, string purpose, int length) => HKDF.DeriveKey(
-        HashAlgorithmName.SHA256, _bytes, length, salt: Encoding.UTF8.GetBytes(cluster), info: Encoding.UTF8.GetBytes("ClusterPortal " + purpose));
+    private byte[] Derive(string cluster, string purpose, int length) => HKDF.DeriveKey(HashAlgorithmName.SHA256, _bytes, length,
+        salt: Encoding.UTF8.GetBytes(cluster), info: Encoding.UTF8.GetBytes("ClusterPortal " + purpose));
 }

@@ -150,8 +150,9 @@ public sealed class AgentSettings
         return key == "watchdog-seconds" ? (Sentence)$"give watchdog-seconds a whole number from 2 to 3600" : Unknown();
     }
 
-    private static Sentence Unknown() => (Sentence)
-        $"write key = value with one of the keys portal, ca-file, proxy, file, secret-file, metrics, probe-vips, watchdog and watchdog-seconds";
+    private static Sentence Unknown() =>
+        (Sentence)($"write key = value with one of the keys portal, ca-file, proxy, file, secret-file, metrics, probe-vips, watchdog "
+            + $"and watchdog-seconds");
 
     private static bool IsPortal(string value)
     {
