@@ -47,6 +47,7 @@ build_image_base() { # archive
     trixie "$tree" "deb $mirror/debian trixie main" "deb $mirror/debian-security trixie-security main" </dev/null ||
     fail "Debian could not be fetched for the image: see the messages above. To leave it out: ./portal package agent cli server ansible"
   (cd "$tree" && configure_image_base)
+  rm -f "${1%-*}"-*.tar
   image_tar "$tree" >"$1.new"
   mv "$1.new" "$1"
 }
