@@ -46,8 +46,8 @@ internal sealed class EventsCommand(ParseResult parsed, Printer printer)
         }
     }
 
-    private void Print(ClusterEvent happened) =>
-        printer.PrintNext(JsonSerializer.SerializeToNode(happened, ContractJson.Default.ClusterEvent)!, () => [Wording.EventLine(happened)]);
+    private void Print(ClusterEvent e) =>
+        printer.PrintNext(JsonSerializer.SerializeToNode(e, ContractJson.Default.ClusterEvent)!, () => [Wording.EventLine(e)]);
 
     /// <summary>Oldest first.</summary>
     private List<ClusterEvent> Unseen(string verb)

@@ -32,7 +32,9 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
         {
             var mistake = $"This node is not in the cluster {cluster}{(own is null ? ", or you are not root" : $", but in {own}")}. "
                 + "To reach it through a portal, run \"clusterportal login URL\".";
-            return parsed.GetValue(Flags.Nagios) ? PluginResult.Unknown(mistake).Print() : throw new CliException(ExitCode.NotFound, mistake);
+            if (parsed.GetValue(Flags.Nagios))
+                return PluginResult.Unknown(mistake).Print();
+            throw new CliException(ExitCode.NotFound, mistake);
         }
 
         var exitCode = await command(this);
@@ -92,13 +94,13 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
     /// <summary>Without a portal there is no audit log, so the reason becomes an event.</summary>
     private void Record(string reason)
     {
-        var commands = parsed.Tokens.Where(token => token.Type == TokenType.Command).Select(token => token.Value);
+        var verb = string.Join(' ', parsed.Tokens.Where(token => token.Type == TokenType.Command).Select(token => token.Value));
         var subjects = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(one => one.Tokens).Select(token => token.Value);
         var user = Environment.GetEnvironmentVariable("SUDO_USER") ?? Environment.UserName;
         var target = subjects.FirstOrDefault(subject => !subject.Contains("://", StringComparison.Ordinal)); // a URL may be a secret
         try
         {
-            ControlClient.Ask(_state, new(EventKind.OperatorAction, Target: target) { Arguments = [string.Join(' ', commands), user, reason] });
+            ControlClient.Ask(_state, new(EventKind.OperatorAction, Target: target) { Arguments = [verb, user, reason] });
         }
         catch (AgentException e)
         {

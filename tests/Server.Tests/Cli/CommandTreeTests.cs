@@ -40,17 +40,18 @@ public sealed class CommandTreeTests : IDisposable
     {
         var ofPage = HelpPage.Short().SkipWhile(line => line != "Examples:").Skip(1).TakeWhile(line => line.Length > 0)
             .SelectMany(line => line.Split(';', StringSplitOptions.TrimEntries));
-        var calls = HelpExamples.All.Select(example => example.Line).Concat(ofPage).Select(line => line.Split('<', '>')[0].Split(' ', 2)[1]);
+        var calls = HelpExamples.All.Select(example => example.Line).Concat(ofPage)
+            .Select(line => line.Split('<', '>')[0].Split(' ', 2)[1]);
 
-        Assert.All(calls.Where(Exists), call => Assert.Empty(_agent.Parse(call).Errors));
-        Assert.All(Suggestions.Synonyms.Where(synonym => Exists(synonym.Meant)), synonym =>
-            Assert.Empty(_agent.Parse(synonym.Meant + " --help").UnmatchedTokens));
+        Assert.All(calls, call => Assert.Empty(_agent.Parse(call).Errors));
+        Assert.All(Suggestions.Synonyms, synonym =>
+            Assert.Empty(_agent.Parse(synonym.Meant).UnmatchedTokens));
         Assert.DoesNotContain(Suggestions.Synonyms.SelectMany(synonym => synonym.Words.Split(' ')), Exists);
     }
 
     [Fact]
     public void Every_everyday_command_has_an_example() =>
-        Assert.All(Everyday().Where(Exists), name => Assert.NotEmpty(HelpExamples.Of(_agent.Parse(name).CommandResult)));
+        Assert.All(Everyday(), name => Assert.NotEmpty(HelpExamples.Of(_agent.Parse(name).CommandResult)));
 
     [Fact]
     public async Task Help_and_mistakes_lead_to_the_right_command()
@@ -87,5 +88,5 @@ public sealed class CommandTreeTests : IDisposable
     private static string Describe(Option option) =>
         $"{option.Name} {string.Join(' ', option.Aliases)} {option.ValueType} {option.Required} {option.Description}";
 
-    private bool Exists(string call) => _agent.Subcommands.Any(command => command.Name == call.Split(' ')[0]);
+    private bool Exists(string name) => _agent.Subcommands.Any(command => command.Name == name);
 }

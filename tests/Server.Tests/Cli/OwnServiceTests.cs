@@ -28,7 +28,8 @@ public sealed class OwnServiceTests(ITestOutputHelper output)
         Assert.False(cluster.Job.Runs(A));
         Assert.EndsWith("in-service a: done\n", await RunAsync(0, state, "in-service", "a"), StringComparison.Ordinal);
         var audit = (await cluster.Api.GetFromJsonAsync<JsonArray>("/api/v1/audit"))!;
-        Assert.Contains(audit, entry => $"{entry!["who"]}" == "node a" && $"{entry["detail"]}".Contains("new memory", StringComparison.Ordinal));
+        Assert.Contains(audit, entry =>
+            $"{entry!["who"]}" == "node a" && $"{entry["detail"]}".Contains("new memory", StringComparison.Ordinal));
 
         Assert.Contains("a may take only itself", await RunAsync(1, state, "out-of-service", "b"), StringComparison.Ordinal);
         Assert.Contains("Make changes there", await RunAsync(1, state, "maintenance"), StringComparison.Ordinal);
