@@ -77,7 +77,7 @@ internal sealed class SetupCommands
             Start(state, JoinSecret.ForNew(topology), node);
             FirstAnswer.Await(state.Path, Console.Out);
             if (topology.VirtualServices.Count > 0)
-                Console.WriteLine("\"clusterportal-agent host-setup HOST\" prints what each director and real server still needs.");
+                Console.WriteLine("\"clusterportal host-setup HOST\" prints what each director and real server still needs.");
             PrintHowToJoin(state, topology, node);
             return ExitCodes.Ok;
 
@@ -125,8 +125,8 @@ internal sealed class SetupCommands
     {
         var secret = state.Standalone.SecretFile;
         Console.WriteLine(topology.Nodes.Count == 1
-            ? $"To add a node, copy {secret} to it, and run there: clusterportal-agent join --add < FILE"
-            : $"Copy {secret} to each other node, and run there: clusterportal-agent join < FILE");
+            ? $"To add a node, copy {secret} to it, and run there: clusterportal join --add < FILE"
+            : $"Copy {secret} to each other node, and run there: clusterportal join < FILE");
         Console.WriteLine("That file gives root on every node, so delete the copy afterwards.");
         if (JoinsBeforeQuorum(topology, node) is > 0 and var count)
             Console.WriteLine($"Nothing starts until {count} of the other nodes {(count == 1 ? "has" : "have")} joined, for a majority.");
@@ -157,7 +157,7 @@ internal sealed class SetupCommands
     {
         if (topology.Quorum.Policy != QuorumPolicy.TwoNode)
             return;
-        Console.WriteLine("If the two nodes lose contact, both take the VIP (split-brain); \"clusterportal-agent join --witness\" "
+        Console.WriteLine("If the two nodes lose contact, both take the VIP (split-brain); \"clusterportal join --witness\" "
             + "on any third machine ends that risk.");
     }
 
@@ -170,13 +170,13 @@ internal sealed class SetupCommands
         if (standby)
             Console.WriteLine("The other nodes only observe, so this one is in standby. After the take-over, run online here.");
         if (Predecessor.Names(Predecessor.Find()) is [_, ..] found)
-            Console.WriteLine($"The agent only observes {string.Join(", ", found)} until you run \"clusterportal-agent take-over\".");
+            Console.WriteLine($"The agent only observes {string.Join(", ", found)} until you run \"clusterportal take-over\".");
         if (state.Path != StateDirectory.DefaultPath || !Directory.Exists("/run/systemd/system"))
             Console.WriteLine($"Start the agent: clusterportal-agent run --state-dir {state.Path}");
         else if (Tool.Try("systemctl", "enable", "--now", Unit) is { Ok: false } end)
             throw new AgentException($"The node is set up, but \"systemctl enable --now {Unit}\" failed: {end.Reason}");
         else
-            Console.WriteLine("The agent runs. \"clusterportal-agent status\" shows the cluster.");
+            Console.WriteLine("The agent runs. \"clusterportal status\" shows the cluster.");
     }
 
     private StateDirectory Unused(ParseResult parsed)

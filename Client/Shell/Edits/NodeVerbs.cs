@@ -29,7 +29,7 @@ internal static class NodeVerbs
             SettlePair(draft, args.GetValue(split));
             draft.NextSteps.Add(draft.HasPortal
                 ? $"Run on {parts[0]} what this prints: clusterportal create node-command {parts[0]} -c {draft.Document.Text("name")}"
-                : $"Install the agent on {parts[0]}, and run here: ssh {parts[0]} clusterportal-agent join < {JoinSecretFile}");
+                : $"Install the agent on {parts[0]}, and run here: ssh {parts[0]} clusterportal join < {JoinSecretFile}");
         });
     }
 

@@ -63,7 +63,7 @@ public sealed class PartEditTests
     {
         var cluster = await EditedCluster.PairAfterAsync(Balance, "add server lb1", "add node web1=192.0.2.21");
         Assert.Equal(["lb1", "web1"], cluster.Topology.Nodes.Where(node => node.Roles.Contains(NodeRole.RealServer)).Select(n => n.Name));
-        Assert.Contains("ssh web1 clusterportal-agent join <", Assert.Single(cluster.NextSteps), StringComparison.Ordinal);
+        Assert.Contains("ssh web1 clusterportal join <", Assert.Single(cluster.NextSteps), StringComparison.Ordinal);
     }
 
     [Theory]
