@@ -88,8 +88,17 @@ internal static class NodeVerbs
 
     private static void SettlePair(Draft draft, bool acceptsSplit)
     {
-        if (acceptsSplit && NodeEdits.Voters(draft.Document) == 2)
+        if (NodeEdits.Voters(draft.Document) != 2)
+            return;
+        if (acceptsSplit)
+        {
             AcceptSplitRisk(draft);
+        }
+        else if (draft.Document["quorum"]!.AsObject().Text("policy") == "majority")
+        {
+            draft.NextSteps.Add("Two voters fail over only with a third, or at the risk of split-brain: "
+                + $"{draft.Program} edit --set '/quorum={{policy: two-node, acceptSplitRisk: true}}'");
+        }
     }
 
     /// <summary>With NAT the role real-server would replace the host's default route, which is left for the user to decide.</summary>

@@ -53,8 +53,11 @@ internal sealed record TopologyEdits(IReadOnlyList<string> Set, IReadOnlyList<st
     /// <param name="createsOwner">The object that the last name belongs to need not exist yet.</param>
     private static Place Find(JsonNode root, string path, bool createsOwner = false)
     {
+        if (path.Length == 0)
+            throw new CliException(ExitCode.Usage, "The path is empty. Give one such as /nodes/lb1/priority.");
+        // People also write timing.deadtimeMs or nodes/lb1/priority.
         if (!path.StartsWith('/'))
-            throw new CliException(ExitCode.Usage, $"The path \"{path}\" must begin with a slash, as /nodes/lb1/priority does.");
+            path = "/" + (path.Contains('/', StringComparison.Ordinal) ? path : path.Replace('.', '/'));
         var place = new Place(path, root, "", root);
         var tokens = path.Split('/')[1..];
         foreach (var (position, token) in tokens.Index())

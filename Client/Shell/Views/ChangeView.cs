@@ -21,6 +21,7 @@ internal static class ChangeView
         ["groups"] = ContractJson.Default.Group,
         ["resources"] = ContractJson.Default.Resource,
         ["conditions"] = ContractJson.Default.NodeCondition,
+        ["notify"] = ContractJson.Default.NotifyHook,
         ["virtualServices"] = ContractJson.Default.VirtualService,
         ["realServers"] = ContractJson.Default.RealServer,
         ["fenceDevices"] = ContractJson.Default.FenceDevice,

@@ -14,6 +14,8 @@ public sealed class TypedValueTests
     [InlineData("/groups/vip/failback=on", "\"failback\":{\"mode\":\"on\"")]
     [InlineData("/groups/vip/failback={ mode: after, afterMs: 5 }", "{\"mode\":\"after\",\"afterMs\":5}")]
     [InlineData("/groups/vip/failback/mode=after", "{\"mode\":\"after\",\"afterMs\":60000}")]
+    [InlineData("failback=off", "\"failback\":{\"mode\":\"off\"")]
+    [InlineData("timing.deadtimeMs=5000", "\"deadtimeMs\":5000")]
     [InlineData("/groups/vip/disabled=yes", "\"disabled\":true")]
     [InlineData("/groups/vip/resources/address/address=192.0.2.201/25", "\"address\":\"192.0.2.201\",\"prefixLength\":25")]
     [InlineData("/virtualServices/http/realServers/192.0.2.21/weight=7", "\"weight\":7")]
