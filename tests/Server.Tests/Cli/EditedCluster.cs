@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Cli;
@@ -40,7 +41,7 @@ internal sealed class EditedCluster(string yaml) : IEditTarget
         var root = new RootCommand();
         foreach (var command in EditVerb.All(Connect))
             root.Add(command);
-        var parsed = root.Parse(line);
+        var parsed = root.Parse(CommandText.Read([line]));
         Assert.Empty(parsed.Errors);
         await verbs.Single(verb => verb.Command == parsed.CommandResult.Command).RunAsync(parsed, this);
 

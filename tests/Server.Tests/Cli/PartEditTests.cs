@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Tests.Manual;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -87,6 +88,23 @@ public sealed class PartEditTests
         Assert.Equal(2, cluster.Topology.Groups[0].Conditions!.Count);
         await cluster.RunAsync("remove node lb1");
         Assert.Equal("192.0.2.12", Assert.IsType<HttpCondition>(Assert.Single(cluster.Topology.Groups[0].Conditions!)).Address);
+    }
+
+    [Fact]
+    public async Task The_everyday_tasks_fit_the_demo()
+    {
+        const string program = "clusterportal ";
+        var demo = new EditedCluster(await File.ReadAllTextAsync(Path.Combine(ManualPage.Root, "build/demo/topology.yaml")));
+        await demo.RunAsync("add service db --port 3306");
+        var lines = new ManualPage("docs/everyday.md").Text.Split('\n').Select(line => line.Trim())
+            .Where(line => line.Split(' ') is ["clusterportal", "add" or "remove", ..]).ToList();
+        Assert.NotEmpty(lines);
+        foreach (var line in lines)
+        {
+            var before = demo.Sparse;
+            await demo.RunAsync(line[program.Length..]);
+            Assert.NotEqual(before, demo.Sparse, StringComparer.Ordinal);
+        }
     }
 
     [Theory]
