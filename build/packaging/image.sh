@@ -2,14 +2,14 @@
 # The agent's container image, as an archive for "docker load" and "podman load". It needs no engine, no registry and no root.
 
 # The agent needs OpenSSL, sh and setsid. The others are for checks and hooks.
-image_packages=base-files,base-passwd,netbase,ca-certificates,libssl3t64,dash,util-linux,coreutils,grep,sed,curl
+image_packages='base-files,base-passwd,netbase,ca-certificates,libssl3t64,dash,util-linux,coreutils,grep,sed,curl'
 image_repository=localhost/clusterportal-agent
 
 # Packages the agent's archive for the caller's arch, unless nothing in it has changed.
 package_image() {
   local file=$packages/clusterportal-image-$version-linux-$arch.tar.gz stamp=$release/image-$arch.packaged work=$release/work
-  local agent=$packages/clusterportal-agent-$version-linux-$arch.tar.gz fingerprint
-  local base=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal/image-base-$arch-$(digest <"$packaging/image.sh").tar
+  local agent=$packages/clusterportal-agent-$version-linux-$arch.tar.gz base fingerprint
+  base=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal/image-base-$arch-$(digest <"$packaging/image.sh").tar
   # A week bounds how long the image can lack Debian's security updates.
   [ -n "$(find "$base" -mtime -7 2>/dev/null)" ] || build_image_base "$base"
   fingerprint=$(cat "$base" "$agent" | sha256sum)
