@@ -27,6 +27,8 @@ public sealed class OwnServiceTests(ITestOutputHelper output)
         Assert.Contains("a can be switched off", await RunAsync(0, state, "out-of-service", "-m", "new memory"), StringComparison.Ordinal);
         Assert.False(cluster.Job.Runs(A));
         Assert.EndsWith("in-service a: done\n", await RunAsync(0, state, "in-service", "a"), StringComparison.Ordinal);
+        foreach (var group in cluster.Topology.Groups)
+            await cluster.DoAsync(OperationKind.Move, new { group = group.Name, target = "a" });
         var audit = (await cluster.Api.GetFromJsonAsync<JsonArray>("/api/v1/audit"))!;
         Assert.Contains(audit, entry =>
             $"{entry!["who"]}" == "node a" && $"{entry["detail"]}".Contains("new memory", StringComparison.Ordinal));
