@@ -252,6 +252,7 @@ public sealed partial class ClusterNode
             case StandbyChanged standby: SetStandby(standby); break;
             case MoveRequested move: RequestMove(move.Group, move.Target); break;
             case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
+            case VotersLost: _views.RefuseTermsUpTo(_quorum.GiveUpAbsentVoters(_views.HighestKnownTerm)); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
             case LinksChanged links: _listening.Take(links); break;
             case ExclusionNotice notice: _dismissal.Take(notice, serves: _groups.Table.Running > 0); break;

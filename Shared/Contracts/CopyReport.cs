@@ -14,4 +14,7 @@ public sealed record CopyReport(string Resource, bool Primary, int? Score = null
 
     /// <value>True: it is a PostgreSQL primary that waits for no standby. Null: it is not, or that is unknown.</value>
     public bool? Asynchronous { get; init; }
+
+    /// <value>True: it is a primary, and a majority has recorded that only this copy is current. Null: it is not.</value>
+    public bool? Alone { get; init; }
 }

@@ -300,6 +300,17 @@ public static class ProblemCode
     public const string NotSynchronous = "not-synchronous";
 
     /// <summary>
+    /// A PostgreSQL primary commits alone, so no other copy can take over. Info: it has one standby and may not commit alone, so the loss
+    /// of either stops its commits.
+    /// </summary>
+    /// <manual severity="warning, info" subject="group" details="guides/postgresql.md#when-a-copy-is-lost"/>
+    public const string LastCopy = "last-copy";
+
+    /// <summary>All voters are alive, but the others reach a majority only through one node, so nothing can fail over from it.</summary>
+    /// <manual severity="warning" subject="cluster" details="quorum.md#the-last-vote"/>
+    public const string LastVote = "last-vote";
+
+    /// <summary>
     /// An API token that is in use, or the portal's certificate, ends within two weeks, or a newer PostgreSQL is installed for the
     /// portal. It opens an alert, and leaves the verdict as it is.
     /// </summary>

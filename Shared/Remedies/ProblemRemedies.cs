@@ -150,7 +150,13 @@ internal static class ProblemRemedies
         $"To undo the rollout, run \"clusterportal rollback {previous}\". To finish it, save any change.";
 
     public static Sentence GiveUpVoters =>
-        $"If they are gone for good, make sure that they are off and remove them from the topology. The status then gives the next step.";
+        $"If they are gone for good, switch them off and run \"clusterportal recover\" on one remaining node.";
+
+    public static Sentence RestoreStandby =>
+        $"Bring a standby back, and let it catch up. The primary then waits for it again by itself.";
+
+    public static Sentence AllowLoneCommits(string field) =>
+        $"Let the primary commit alone with \"clusterportal edit --set {field}=true\", or set it to false to keep waiting.";
 
     public static Sentence LoadIpvs => $"Run \"modprobe ip_vs\" on the node. In a container, load the module on the host.";
 
@@ -195,10 +201,8 @@ internal static class ProblemRemedies
     public static Sentence RestoreQuorum => $"Restore quorum. The group then starts by itself.";
 
     public static Sentence ResetVotes(string nodes) =>
-        $"If the removed nodes are off for good, run \"systemctl stop clusterportal-agent\" and "
-        + $"\"clusterportal-agent forget-state\" on all of {nodes}, and only then \"systemctl start clusterportal-agent\". "
-        + $"That gives up the attributes and DRBD records. "
-        + $"If the removed nodes may still run, it causes split-brain: roll the removal back, and remove one voter at a time.";
+        $"If the removed nodes are off for good, run \"clusterportal recover\" on one of {nodes}. "
+        + $"If they may still run, that causes split-brain: roll the removal back, and remove one voter at a time.";
 
     public static Sentence SeeGuide(string code) => $"See {code} in the manual's list of problems.";
 

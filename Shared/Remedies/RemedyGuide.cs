@@ -78,6 +78,8 @@ public static class RemedyGuide
     private static Sentence?[] Preventive(string code) => code switch
     {
         ProblemCode.HostUnready => [PrepareHost, OpenStandbyPort, RepairStandbyService],
+        ProblemCode.LastCopy => [RestoreStandby, AllowLoneCommits("/groups/GROUP/resources/CLONE/commitAlone")],
+        ProblemCode.LastVote => [RestoreHeartbeats],
         ProblemCode.NotSynchronous => [MatchSynchronousSettings(Node)],
         ProblemCode.PortalUpkeep => [ReplaceToken, RenewPortalCertificate, UpgradeDatabase],
         ProblemCode.CertificateExpired => [RenewCertificate, RenewCertificateOn(Node)],

@@ -114,8 +114,7 @@ public static class WarningDescriptors
             + $"good, run \"clusterportal-agent drbd-accept-copy GROUP\" on the other node; the writes that it lacks are lost."),
         new(NodeWarning.RecordsUnconfirmed, Critical, WholeNode,
             $"Roll the change back, start the absent nodes, and repeat the change when they have rejoined. If they are off for good, "
-            + $"run \"systemctl stop clusterportal-agent\" and \"clusterportal-agent forget-state\" on all remaining nodes, and only "
-            + $"then \"systemctl start clusterportal-agent\". That gives up the attributes and DRBD records."),
+            + $"run \"clusterportal recover\" on one remaining node. That gives up what only they have recorded."),
         new(NodeWarning.ToolRefused, Warning, BeforeColon,
             $"The OCF agent needs a Pacemaker call that is not supported, or more attributes than the limits allow. Change its "
             + $"parameters or use another agent, then restart its group."),

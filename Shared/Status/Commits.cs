@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status;
 
@@ -11,6 +12,8 @@ public static class Commits
     public static Sentence? WouldStop(ClusterView view, string clone, Func<string, bool> stays)
     {
         ArgumentNullException.ThrowIfNull(view);
+        if (MayCommitAlone(view.Status.Topology, clone))
+            return null;
         var running = view.Reports.SelectMany(report => report.Copies ?? [], (report, copy) => (report.Node, Copy: copy))
             .Where(one => one.Copy.Resource == clone).ToList();
         var counted = running.FindAll(one => one.Copy.Primary || one.Copy.Replicating == true);
@@ -26,4 +29,7 @@ public static class Commits
             return null;
         return $"Writes to {clone} stop, because too few replicating standbys are left to confirm a commit.";
     }
+
+    private static bool MayCommitAlone(ClusterTopology topology, string clone) => topology.Groups.SelectMany(group => group.Resources)
+        .Any(resource => resource is OcfResource { CommitAlone: true } && resource.Name == clone);
 }

@@ -212,6 +212,9 @@ public sealed record OcfResource : Resource
     /// <value>For a coordinated clone; null: its monitor's timeout. 0: it gets no notifications.</value>
     public int? NotifyTimeoutMs { get; init; }
 
+    /// <value>True: a PostgreSQL primary commits without a standby once a majority has recorded that. Otherwise it waits for one.</value>
+    public bool? CommitAlone { get; init; }
+
     [JsonIgnore]
     public override string Identity => $"ocf:{Provider}:{Type} {Name}";
 }

@@ -38,7 +38,7 @@ internal static class HoldLimits
     public static TimeSpan Declared(ClusterTopology topology) => TimeSpan.FromMilliseconds(topology.Timing.HoldMs ?? Timing.DefaultHoldMs);
 
     /// <param name="watchdog">As the node reports it; zero: it has none.</param>
-    /// <param name="isSynchronous">By a clone's name: its primary is known to acknowledge nothing without a standby.</param>
+    /// <param name="isSynchronous">By a clone's name: its primary is known to acknowledge nothing that its successor would lack.</param>
     public static HoldLimit Of(ClusterTopology topology, Group group, string node, TimeSpan watchdog, Func<string, bool> isSynchronous)
     {
         if (!GroupServices.AnyIn(group))

@@ -71,6 +71,7 @@ internal sealed class RevisionHistory
             + $"{ip.Interface} {ip.VirtualMac?.Address} {ip.OnEveryMember}{(ip.TrackCarrier == false ? " untracked" : "")}",
         OcfResource { SecretParameters: not null } ocf => AsRun(ocf with { SecretParameters = null }),
         OcfResource { NotifyTimeoutMs: not null } ocf => AsRun(ocf with { NotifyTimeoutMs = null }),
+        OcfResource { CommitAlone: not null } ocf => AsRun(ocf with { CommitAlone = null }),
         VmResource machine when machine.AllowMigrate || machine.MigrationUri is not null || machine.MigrateTimeoutMs is not null =>
             AsRun(machine with { AllowMigrate = false, MigrationUri = null, MigrateTimeoutMs = null }),
         _ => JsonSerializer.Serialize(

@@ -86,7 +86,7 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     public Comparison Compare(ulong? round, bool isLate)
     {
         // An agent older than 0.5.0 does not tell what its copy has.
-        if (Members.Any(node => StateOf(node) is { Role: not CopyRole.Stopped, Facts: null }))
+        if (Record is not { IsAlone: true } && Members.Any(node => StateOf(node) is { Role: not CopyRole.Stopped, Facts: null }))
             return Unavailable;
 
         // A primary that has left no record gives nothing to compare with.
@@ -112,6 +112,9 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
             return new(ComparisonResult.Missing, promotedByHand);
 
         var latest = Latest(record, answered);
+        if (record.IsAlone)
+            return CompareLonePrimary(record.Node, latest, answered);
+
         var unheard = UnheardStandbys(record, answered);
         if (HaveEveryWrite(latest, record, answered, unheard))
             return new(ComparisonResult.Current, latest);
@@ -158,8 +161,10 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
         }
 
         var covered = others.Where(mark => IsStopped(mark.Node)).Select(mark => mark with { IsCovered = true });
-        var record = PrimaryRecord.Of(node, PrimaryStage.Promoting, copy, copy.Applied).ToValue(clone);
-        return [StartOf(node), .. Changed(others), record, .. Changed(covered.Where(_ => copy.Applied == copy.Position.Offset))];
+        // A former lone primary keeps the mark, because it cannot tell whether its setting is in force yet.
+        var record = PrimaryRecord.Of(node, PrimaryStage.Promoting, copy, copy.Applied) with { IsAlone = IsAlone(node) };
+        var hasReplayedAll = copy.Applied == copy.Position.Offset;
+        return [StartOf(node), .. Changed(others), record.ToValue(clone), .. Changed(covered.Where(_ => hasReplayedAll))];
     }
 
     /// <summary>
@@ -190,6 +195,10 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
 
     internal bool IsAccepted(string node) => Record is { Stage: PrimaryStage.Accepted } && Record.Node == node;
 
+    internal bool IsAlone(string node) => Record is { IsAlone: true } && Record.Node == node;
+
+    internal bool IsStopping(string node) => StateOf(node).Wants == CopyAction.Stop;
+
     internal CopyMark MarkOf(string node) => CopyMark.In(table, clone, node);
 
     internal bool IsStopped(string node) =>
@@ -209,6 +218,14 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
 
         var unseen = nodes.Except(answered, StringComparer.Ordinal).Where(node => !NeedsRebuild(node)).ToList();
         return unseen.Count > 0 ? new(ComparisonResult.Missing, unseen) : Unavailable;
+    }
+
+    /// <summary>No other copy can show that it has the writes. If the primary is not the latest itself, its disk was restored.</summary>
+    private static Comparison CompareLonePrimary(string primary, List<string> latest, List<string> answered)
+    {
+        if (latest.Contains(primary))
+            return new(ComparisonResult.Current, [primary]);
+        return new(ComparisonResult.Missing, answered.Contains(primary) ? [] : [primary]);
     }
 
     /// <summary>The copies that have come furthest in the recorded history, provided that they have reached its floor.</summary>

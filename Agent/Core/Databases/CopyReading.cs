@@ -10,7 +10,11 @@ public readonly record struct LogPosition(string History, ulong Offset);
 /// <param name="Node">Null: the database does not name its standbys.</param>
 /// <param name="Applied">Null: it is connected, but does not stream yet.</param>
 /// <param name="MayConfirm">False: a synchronous primary never waits for this one.</param>
-public sealed record Follower(string? Node, ulong? Applied, bool MayConfirm = true);
+public sealed record Follower(string? Node, ulong? Applied, bool MayConfirm = true)
+{
+    /// <value>What it has on its disk, and so confirms. Null: as for <see cref="Applied"/>.</value>
+    public ulong? Flushed { get; init; } = Applied;
+}
 
 /// <summary>What a database server says about its copy of the data.</summary>
 /// <param name="Database">One word that all copies of one database share.</param>
@@ -53,6 +57,9 @@ public sealed record CopyReading(string Database, LogPosition Position)
 
     /// <value>As primary, it has synchronous standbys, although some sessions may not wait for them.</value>
     public bool IsSynchronous { get; init; }
+
+    /// <value>The process that makes a change of <see cref="IsSynchronous"/> binding for all sessions is free to do so.</value>
+    public bool AppliesSettings { get; init; }
 
     /// <value>As primary, it commits only with so many standbys.</value>
     public int NeededStandbys { get; init; }

@@ -12,6 +12,7 @@ public sealed class CopyTracker(string node)
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(6);
 
     private RecordKeeper _keeper = new(node);
+    private CommitPolicy _commits = new(node);
     private ReplayProgress _replay = new(Tolerance);
     private Instant _vacantSince = Instant.Never;
     private Instant _unwellSince = Instant.Never;
@@ -25,6 +26,12 @@ public sealed class CopyTracker(string node)
     /// <value>It has been behind, or as primary unable to commit, for longer than a failover explains.</value>
     public bool IsUnwell { get; private set; }
 
+    /// <value>How long a primary's commits wait for a standby. Null: for ever.</value>
+    public TimeSpan? Patience { get; set; }
+
+    /// <value>To be carried out once all writes of the last <see cref="Take"/> are stored.</value>
+    public SettingChange Setting { get; private set; }
+
     public bool ReplayStandsStill => _replay.StandsStill;
 
     /// <summary>The server has begun or ended an action, so earlier readings no longer hold.</summary>
@@ -35,6 +42,8 @@ public sealed class CopyTracker(string node)
         IsLate = false;
         IsUnwell = false;
         _keeper = new(node);
+        _commits = new(node);
+        Setting = SettingChange.None;
         _replay = new(Tolerance);
         _goal = (ulong.MaxValue, Instant.Past);
         _vacantSince = Instant.Never;
@@ -54,15 +63,29 @@ public sealed class CopyTracker(string node)
         IsLate = isVacant && now - _vacantSince >= RecoveryDeadline;
         Facts = holdsRole ? new(CopyPhase.Primary) : JudgeStandby(copies, reading, isVacant, now);
         var isUnwell = holdsRole ? reading?.ReadyStandbys < reading?.NeededStandbys : Facts.Phase == CopyPhase.Behind;
+        // The standby has no fault, but it cannot take over until its primary has ended the mark.
+        if (Facts.Phase == CopyPhase.Replicating && copies.Record is { IsAlone: true })
+            Facts = new(CopyPhase.Behind);
         _unwellSince = isUnwell ? Instant.Min(_unwellSince, now) : Instant.Never;
         IsUnwell = isUnwell && now - _unwellSince >= Tolerance;
 
+        Setting = holdsRole ? SettingChange.None : _commits.OfStandby(reading, Patience, now);
         if (holdsRole)
-            return reading is { IsPrimary: true } && !copies.IsStray(node, reading) ? _keeper.Advance(copies, reading, now) : [];
+            return reading is { IsPrimary: true } && !copies.IsStray(node, reading) ? KeepRecord(copies, reading, now) : [];
         // An older agent has promoted its copy, and keeps no record.
         return copies is { Record: not null, Primary: { } primary } && copies.FactsOf(primary) is null
             ? [new(PrimaryRecord.KeyOf(copies.Clone), Value: null)]
             : [];
+    }
+
+    /// <inheritdoc cref="CommitPolicy.OnChanged"/>
+    public void OnSettingChanged(SettingChange change, Instant now) => _commits.OnChanged(change, now);
+
+    private List<AttributeValue> KeepRecord(CopyComparison copies, CopyReading reading, Instant now)
+    {
+        var decision = _commits.OfPrimary(copies, reading, Patience, now);
+        Setting = decision.Change;
+        return _keeper.Advance(copies, reading, decision, now);
     }
 
     private CopyFacts JudgeStandby(CopyComparison copies, CopyReading? reading, bool isVacant, Instant now)

@@ -22,7 +22,15 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
     /// <summary>So many fit into an attribute. A copy that has missed more promotions needs a rebuild.</summary>
     private const int MostForks = 16;
 
+    /// <summary>
+    /// The real floor follows this trait. Agents before 0.7.0 do not know it, so they are shown a floor that no copy has reached.
+    /// </summary>
+    private const char AloneTrait = 'a';
+
     public bool IsSynchronous { get; init; }
+
+    /// <value>It may have acknowledged writes that no standby has, so no other copy is promoted.</value>
+    public bool IsAlone { get; init; }
 
     public bool IsInMemory { get; init; }
 
@@ -35,14 +43,17 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
     /// <value>While it is being promoted: where it leaves the floor's history. Otherwise 0.</value>
     public ulong End { get; init; }
 
-    /// <value>A failover waits only so long for a copy that is starting. An asynchronous one may have writes that no other has.</value>
-    internal bool HasDeadline => IsSynchronous || IsInMemory;
+    /// <value>A failover waits only so long for a copy that is starting. Any other primary may have writes that no standby has.</value>
+    internal bool HasDeadline => (IsSynchronous && !IsAlone) || IsInMemory;
 
     public static AttributeKey KeyOf(string clone) => new(AttributeScope.Cluster, "", AttributeKey.ReservedPrefix + "primary-" + clone);
 
-    public static PrimaryRecord? In(AttributeTable table, string clone) => table.Find(KeyOf(clone))?.Value?.Split(' ')
-        is [var node, var stage, var database, var traits, var oldest, var end, var floor, .. var forks]
-        ? new(node, (PrimaryStage)CopyState.Number(stage), database, Parse(floor), Array.ConvertAll(forks, Parse))
+    public static PrimaryRecord? In(AttributeTable table, string clone)
+    {
+        var words = table.Find(KeyOf(clone))?.Value?.Split(' ');
+        if (words is not [var node, var stage, var database, var traits, var oldest, var end, var floor, .. var forks])
+            return null;
+        var record = new PrimaryRecord(node, (PrimaryStage)CopyState.Number(stage), database, Parse(floor), Array.ConvertAll(forks, Parse))
         {
             IsSynchronous = traits.Contains('s', StringComparison.Ordinal),
             IsInMemory = traits.Contains('m', StringComparison.Ordinal),
@@ -50,8 +61,11 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
             IsEmpty = traits.Contains('e', StringComparison.Ordinal),
             OldestLog = CopyState.Number(oldest),
             End = CopyState.Number(end),
-        }
-        : null;
+        };
+        return traits.Split(AloneTrait) is [_, var offset]
+            ? record with { IsAlone = true, Floor = record.Floor with { Offset = CopyState.Number(offset) } }
+            : record;
+    }
 
     internal static PrimaryRecord Of(string node, PrimaryStage stage, CopyReading copy, ulong floor) =>
         new(node, stage, copy.Database, copy.Position with { Offset = floor }, [.. copy.Forks.TakeLast(MostForks)])
@@ -88,7 +102,10 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
     internal AttributeValue ToValue(string clone)
     {
         var traits = (IsSynchronous ? "s" : "-") + (IsInMemory ? "m" : "-") + (IsPersistent ? "p" : "-") + (IsEmpty ? "e" : "-");
-        var places = Forks.Prepend(Floor).Select(place => FormattableString.Invariant($"{place.History}/{place.Offset:x}"));
+        if (IsAlone)
+            traits += FormattableString.Invariant($"{AloneTrait}{Floor.Offset}");
+        var floor = IsAlone ? Floor with { Offset = ulong.MaxValue } : Floor;
+        var places = Forks.Prepend(floor).Select(place => FormattableString.Invariant($"{place.History}/{place.Offset:x}"));
         return new(KeyOf(clone),
             FormattableString.Invariant($"{Node} {(int)Stage} {Database} {traits} {OldestLog} {End} {string.Join(' ', places)}"));
     }

@@ -13,8 +13,10 @@ internal sealed class RecordKeeper(string node)
     private Instant _nextFloor = Instant.Past;
 
     /// <returns>To be stored in this order.</returns>
-    public List<AttributeValue> Advance(CopyComparison copies, CopyReading own, Instant now)
+    public List<AttributeValue> Advance(CopyComparison copies, CopyReading reading, CommitDecision commits, Instant now)
     {
+        // Under the mark, a promotion is as safe as with a synchronous standby.
+        var own = commits.IsAlone ? reading with { IsSynchronous = true } : reading;
         var others = copies.Nodes.Where(other => other != node).Select(copies.MarkOf).ToLookup(mark => IsConnected(mark, true));
         _stoppedAt = others[false].Where(mark => !mark.IsCovered && (copies.IsStopped(mark.Node) || IsConnected(mark, false)))
             .ToDictionary(mark => mark, mark => _stoppedAt.GetValueOrDefault(mark, own.Position.Offset));
@@ -28,8 +30,9 @@ internal sealed class RecordKeeper(string node)
             floor = Math.Max(before.Floor.Offset, own.Applied);
         var marks = _stoppedAt.Where(stop => stop.Value <= floor).Select(stop => stop.Key with { IsCovered = true })
             .Concat(others[true].Where(mark => mark.IsCovered).Select(mark => mark with { IsCovered = false })).ToList();
-        var record = PrimaryRecord.Of(node, PrimaryStage.Promoted, own, floor).ToValue(copies.Clone);
-        if (last is not null && marks is [] && (now < _nextFloor || record == last.ToValue(copies.Clone)))
+        var record = (PrimaryRecord.Of(node, PrimaryStage.Promoted, own, floor) with { IsAlone = commits.IsAlone }).ToValue(copies.Clone);
+        var isUrgent = marks is not [] || last?.IsAlone != commits.IsAlone || commits.Change == SettingChange.Clear;
+        if (last is not null && !isUrgent && (now < _nextFloor || record == last.ToValue(copies.Clone)))
             return [];
         _nextFloor = now + FloorInterval;
         return [record, .. marks.Select(mark => mark.ToValue())];

@@ -50,6 +50,8 @@ internal sealed class ViewAgreement
     /// <summary>No term up to this one is ever accepted again.</summary>
     public ulong Floor { get; private set; }
 
+    public ulong HighestKnownTerm => Math.Max(_highestSeen, Math.Max(Floor, Proposed.Id.Term));
+
     /// <summary>The first packet after the acceptance. A report that echoes it was made with knowledge of the view.</summary>
     public ulong AcceptedAtSequence { get; private set; }
 
@@ -107,7 +109,7 @@ internal sealed class ViewAgreement
     /// <summary>The ceiling to write next, or 0. It is requested early, so that no failover waits for a disk.</summary>
     public ulong CeilingWanted()
     {
-        var wanted = Math.Max(_highestSeen, Math.Max(Floor, Proposed.Id.Term)) + Reserve;
+        var wanted = HighestKnownTerm + Reserve;
         if (_ceilingRequested >= wanted - (Reserve / 2))
             return 0;
         _ceilingRequested = wanted;

@@ -78,6 +78,13 @@ public sealed class QuorumRule : IEquatable<QuorumRule>
         return heads;
     }
 
+    /// <summary>The same rule with only these nodes' votes.</summary>
+    internal QuorumRule Among(NodeSet nodes)
+    {
+        var voters = Heads().Select(head => head.Node).Where(nodes.Contains);
+        return new(Revision, Traits, unknownVotes: 0, [.. voters.Select(node => (node, _votes[node]))]);
+    }
+
     public bool Quorate(NodeSet nodes) => Votes(nodes) >= Needed;
 
     /// <summary>

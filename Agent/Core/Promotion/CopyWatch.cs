@@ -12,7 +12,7 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly CopyTracker _tracker = new(session.Node);
-    private (string? Primary, ulong Round) _seen;
+    private (string? Primary, ulong Round, bool IsAlone, int Leaving) _seen;
     private Instant _allStoppedSince = Instant.Never;
 
     /// <summary>Rises with each action, which voids the readings and writes that are under way.</summary>
@@ -58,11 +58,13 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
         Looks.Request();
     }
 
-    /// <summary>After each new table. A failover waits for the next reading.</summary>
+    /// <summary>After each new table. A failover waits for the next reading, and so do commits that have lost their standby.</summary>
     public void Follow()
     {
         var copies = Copies;
-        (var before, _seen) = (_seen, (copies.Primary, copies.Round));
+        var leaving = host.Patience is null ? 0 : copies.Nodes.Count(node => copies.IsStopping(node) || copies.IsStopped(node));
+        var before = _seen;
+        _seen = (copies.Primary, copies.Round, copies.Record?.IsAlone == true, leaving);
         if (before != _seen)
             Looks.Request();
     }
@@ -84,7 +86,7 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
 
     /// <summary>Before clients and standbys reach a new primary, the record names its history.</summary>
     public async Routine<bool> RecordPromotion() => host.Database is null || (await ReadPatiently() is { IsPrimary: true } reading
-        ? await session.Store(_tracker.Take(Copies, reading, holdsRole: true, session.Clock.Now))
+        ? await session.Store(Track(Copies, reading, holdsRole: true))
         : Copies.Record is null);
 
     /// <summary>Makes the hold of a stopped copy that has diverged outlast this agent. The next look repeats a failed attempt.</summary>
@@ -143,13 +145,32 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
             Hold.Review(files, copies, reading);
         if (!runs)
             _tracker.Enter(PhaseWithoutReading(), Hold.Reading);
-        var writes = runs ? _tracker.Take(copies, reading, holdsRole: state.Role == CopyRole.Primary, session.Clock.Now) : [];
-        await session.Store(writes.TakeWhile(_ => generation == _generation));
+        var writes = runs ? Track(copies, reading, holdsRole: state.Role == CopyRole.Primary) : [];
+        var isStored = await session.Store(writes.TakeWhile(_ => generation == _generation));
+        if (isStored && generation == _generation)
+            await ChangeSetting(copies.Nodes);
         Publish();
         if (before != (IsLate, Hold.Reason is null, Reading?.WriteObstacle))
             host.Changed();
         if (!runs)
             await NoteDivergence();
+    }
+
+    private IReadOnlyList<AttributeValue> Track(CopyComparison copies, CopyReading? reading, bool holdsRole)
+    {
+        _tracker.Patience = host.Patience;
+        return _tracker.Take(copies, reading, holdsRole, session.Clock.Now);
+    }
+
+    private async Routine ChangeSetting(IReadOnlyList<string> nodes)
+    {
+        var change = _tracker.Setting;
+        if (change == SettingChange.None || host.Database is not IDiskDatabase disk)
+            return;
+        var generation = _generation;
+        var isChanged = await disk.SetSynchronousStandbys(change == SettingChange.Clear ? [] : nodes);
+        if (isChanged && generation == _generation)
+            _tracker.OnSettingChanged(change, session.Clock.Now);
     }
 
     private void Publish() => turns.Change(turns.State with { Facts = host.Database is null ? null : _tracker.Facts.ToText() });

@@ -29,6 +29,11 @@ public interface IDiskDatabase : IDatabase
 
     Routine<ControlFile> ReadControlFile();
 
+    /// <summary>Makes the server, as primary, wait for one of these standbys. That outlasts its restart.</summary>
+    /// <param name="nodes">Empty: it commits alone.</param>
+    /// <returns>False: the change may or may not take effect.</returns>
+    Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes);
+
     /// <summary>Finds the end of a stopped copy's log by replaying it, out of reach of clients and the primary.</summary>
     Routine<DataInspection> Inspect(TimeSpan longest);
 

@@ -19,6 +19,9 @@ internal sealed class Electorate
     /// <summary>Terms for 262,000 restarts between two agreements.</summary>
     private const int TermBits = 28;
 
+    /// <summary>Terms for 1,000 restarts of voters that went on without the nodes that an operator then recovers.</summary>
+    private const ulong RecoveryTerms = 1 << 20;
+
     /// <summary>Above it, a term would not fit into <see cref="VoteState.Since"/>.</summary>
     private const long LastRevisionWithOwnTerms = 1_000_000;
 
@@ -162,6 +165,23 @@ internal sealed class Electorate
     /// <summary>A revision's rule is only proposed. It counts once a view has agreed on it.</summary>
     public void ApplyRevision(QuorumRule declared) => _declared = declared;
 
+    /// <summary>
+    /// Replaces the rule without an agreement, on an operator's word. The nodes that are up adopt it like any later one. It has the number
+    /// of the current revision, whose rule returns as soon as a view has quorum under it.
+    /// </summary>
+    /// <param name="highestTerm">The highest that this node knows of.</param>
+    /// <returns>The term above which the next view must lie, so that its records replace any that the lost voters have.</returns>
+    public ulong GiveUpAbsentVoters(ulong highestTerm)
+    {
+        var remaining = _declared.Among(_peers.Up.With(_cluster.Self));
+        if (remaining.Total == 0)
+            return 0;
+        var term = Math.Max(highestTerm, _wanted.Since >> SinceBits) + RecoveryTerms;
+        _wanted = new VoteState(term << SinceBits, remaining);
+        _step.Changed = true;
+        return term;
+    }
+
     /// <summary>What must be on disk before it is counted; null when all is, or is being written.</summary>
     public VoteRecord? ToWrite()
     {
@@ -287,8 +307,15 @@ internal sealed class Electorate
         return highest.Pending;
     }
 
-    private QuorumRule? Change() =>
-        State.Since == 0 || (_declared.Revision > State.Agreed.Revision && !_declared.Equals(State.Agreed)) ? _declared : null;
+    private QuorumRule? Change()
+    {
+        if (State.Since == 0)
+            return _declared;
+        if (_declared.Equals(State.Agreed))
+            return null;
+        var isRecovered = _declared.Revision == State.Agreed.Revision && _declared.Among(State.Agreed.Nodes).Equals(State.Agreed);
+        return isRecovered || _declared.Revision > State.Agreed.Revision ? _declared : null;
+    }
 
     private bool Everyone(View view, Func<VoteState, bool> matches)
     {

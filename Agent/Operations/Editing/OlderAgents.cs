@@ -35,6 +35,8 @@ public static class OlderAgents
             yield return "incomplete";
         if (topology.Timing.HoldMs is not null)
             yield return "holdMs";
+        if (topology.Groups.SelectMany(group => group.Resources).Any(resource => resource is OcfResource { CommitAlone: not null }))
+            yield return "commitAlone";
         if (topology.Alerts.Command is not null)
             yield return "alerts.command";
         if (topology.VirtualServices.SelectMany(service => service.RealServers).Any(server => server.SelfTest is not null))

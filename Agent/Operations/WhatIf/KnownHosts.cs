@@ -29,11 +29,11 @@ internal sealed class KnownHosts
         // Redis can demand standbys too, but does not wait for them.
         var waiting = topology.Groups.SelectMany(group => group.Resources).Where(r => r is OcfResource { Type: not "redis" });
         var demanding = ClusterView.Of(status).Reports.SelectMany(report => report.Copies ?? [])
-            .Where(copy => copy is { Primary: true, NeededStandbys: > 0 }).Select(copy => copy.Resource);
+            .Where(copy => copy is { Primary: true, NeededStandbys: > 0 } or { Alone: true }).Select(copy => copy.Resource);
         SynchronousClones = [.. waiting.Select(clone => clone.Name).Intersect(demanding, StringComparer.Ordinal)];
     }
 
-    /// <value>The clones whose primary acknowledges nothing without a standby.</value>
+    /// <value>The clones whose primary acknowledges nothing that its successor would lack.</value>
     public IReadOnlyList<string> SynchronousClones { get; }
 
     /// <value>The resources that a node has said it could not start.</value>

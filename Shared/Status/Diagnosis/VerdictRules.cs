@@ -27,11 +27,11 @@ internal static class VerdictRules
         ProblemCode.StrayRoute, ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown,
         ProblemCode.CloneIncomplete, ProblemCode.PartlyServed, ProblemCode.LinkSilent, ProblemCode.RoutesDiffer,
         ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.DeliveryFailed,
-        ProblemCode.TablesDiffer, ProblemCode.NotSynchronous,
+        ProblemCode.TablesDiffer, ProblemCode.NotSynchronous, ProblemCode.LastVote,
         ProblemCode.ResourceImpaired, ProblemCode.TableRefused, ProblemCode.CertificateExpired, ProblemCode.PingGroupDown,
         ProblemCode.ServersUnreachable, ProblemCode.HostUnready, ProblemCode.SyncUnheard,
         ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
-        ProblemCode.FewerDirectors,
+        ProblemCode.FewerDirectors, ProblemCode.LastCopy,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
         ProblemCode.NodeUnchecked, CertificateRules.Ending, ProblemCode.NotBalanced,
         ProblemCode.CannotTakeOver, ProblemCode.FilesDiffer, ProblemCode.Observing, StatusCheck.NoPing,
@@ -64,6 +64,7 @@ internal static class VerdictRules
         if (word == VerdictWord.WaitingForAgents && view.Reports.Count > 0)
             data["reason"] = Installation.Reason;
         Holds.AddTo(data, view);
+        new LastVotes(view).AddTo(data);
         if (word == ProblemCode.NoQuorum && data.ContainsKey("held") && !data.ContainsKey("reason"))
             data["variant"] = "held";
         var grade = worst is null ? "good"

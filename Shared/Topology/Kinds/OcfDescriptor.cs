@@ -16,6 +16,9 @@ internal sealed class OcfDescriptor : ResourceDescriptor<OcfResource>
             "For a promotable clone: its copies share node attributes and are notified of each other's actions, as under Pacemaker.",
         ["OcfResource.notifyTimeoutMs"] =
             "How long a coordinated copy may take for a notification. 0 sends none. Default: monitorTimeoutMs.",
+        ["OcfResource.commitAlone"] =
+            "For a coordinated pgsqlms clone: the agent sets synchronous_standby_names, and lets the primary commit without a standby once "
+            + "a majority has recorded that no other copy may be promoted. By default, commits wait for a standby.",
     };
 
     protected override ResourceTraits Traits(OcfResource ocf) =>

@@ -11,5 +11,14 @@ internal static class PromotionFaults
         new("A recovery in place has no deadline", "Promotion/RoleControl.cs", "Instant? deadline = ", "Instant? deadline = !FAULT && "),
         new("A failover waits for every copy that is starting", "Coordination/GroupDependencies.cs",
             "CopyComparison(attributes(),", "CopyComparison(FAULT ? AttributeTable.Empty : attributes(),"),
+        new("A primary commits alone before a majority knows", "Promotion/CopyWatch.cs",
+            "var isStored = await", "if (FAULT) await ChangeSetting(copies.Nodes);\nvar isStored = await"),
+        new("The mark ends before the setting is restored", "Databases/CommitPolicy.cs",
+            "return new(IsAlone: true, wantsStandby", "return new(IsAlone: !(FAULT && wantsStandby), wantsStandby"),
+        new("The end of the lone writes is read before the setting is in force", "Databases/CommitPolicy.cs",
+            "if (own.AppliesSettings &&", "if ((FAULT || own.AppliesSettings) &&"),
+        new("The mark ends before a standby has the lone writes", "Databases/CommitPolicy.cs",
+            "&& _standbys.Applied >= _endOfLoneWrites)", "&& (FAULT || _standbys.Applied >= _endOfLoneWrites))"),
+        new("A standby is promoted under the mark", "Databases/CopyComparison.cs", "if (record.IsAlone)", "if (!FAULT && record.IsAlone)"),
     ];
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
@@ -48,6 +49,8 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
         foreach (var value in _cluster.Trace.Logging ? status.Table.Values.Except(_session.Table.Values) : [])
             _cluster.Trace.Write(_machine.Name, $"TABLE {value.Key.Scope} {value.Key.Node} {value.Key.Name} = {value.Value}");
         var isNews = status.Access != _session.Access || !ReferenceEquals(status.Table, _session.Table);
+        if (IsAloneIn(_session.Table) && !IsAloneIn(status.Table) && status.Access == AttributeAccess.Current)
+            _cluster.Database!.Announce(_server, "ends the mark");
         _session.Take(status);
         Core.Follow();
         if (isNews)
@@ -141,6 +144,8 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
 
         isRunning = false;
     }
+
+    private bool IsAloneIn(AttributeTable table) => PrimaryRecord.In(table, _cluster.Database!.Clone.Name) is { IsAlone: true };
 
     private Routine<ResourceWord> Ask(Resource resource, int intervalMs = 0, CancellationToken cancellation = default) => Core.Ask(
         resource as PrimaryResource, TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), TimeSpan.FromMilliseconds(intervalMs),

@@ -16,9 +16,12 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public OcfResource Clone => cluster.Database!.Clone;
 
-    public IReadOnlyList<string> Nodes { get; } = [.. cluster.Machines.Select(machine => machine.Name)];
+    public IReadOnlyList<string> Nodes { get; } =
+        [.. cluster.Machines.Select(machine => machine.Name).Where(node => node != cluster.Topology.Quorum.Witness)];
 
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs);
+
+    public TimeSpan? Patience => Clone.CommitAlone == true ? TimeSpan.FromMilliseconds(cluster.Topology.Timing.DeadtimeMs) : null;
 
     public IDatabase? Database => Clone.Coordinated == true ? this : null;
 
@@ -70,6 +73,18 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public Routine<bool> NoteDivergence(Divergence divergence) => Change(() => server.Divergence = divergence);
 
+    public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) => Answer(() =>
+    {
+        if (server is not { Runs: true, HasNoFreeConnection: false })
+            return false;
+        var step = nodes.Count == 0 ? "clears its setting" : "restores its setting";
+        cluster.Trace.Write(server.Machine.Name, $"DATABASE {step}");
+        server.Setting.Change(isOn: nodes.Count > 0);
+        cluster.Database!.AcknowledgeLoneWrites();
+        cluster.Database.Announce(server, step);
+        return true;
+    });
+
     public async Routine<string> LastWords() => "";
 
     public async Routine<bool> WaitsOnlyForArchiver() => server.WaitsForArchiver;
@@ -108,7 +123,8 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
         switch (call.Verb, Status)
         {
             case ("monitor", var status):
-                foreach (var member in status == 8 && call.Interval > TimeSpan.Zero ? session.Table.Members : [])
+                var rated = status == 8 && call.Interval > TimeSpan.Zero ? session.Table.Members : [];
+                foreach (var member in rated.Where(member => Nodes.Contains(member.Node)))
                     await Rate(member.Node, ScoreOf(member.Node), cancellation);
                 return status;
             case ("start" or "demote", 7) or ("demote", 8):

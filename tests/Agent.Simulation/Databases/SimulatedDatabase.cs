@@ -15,6 +15,7 @@ internal sealed class SimulatedDatabase
     private readonly Cluster _cluster;
     private readonly IpResource _vip;
     private readonly List<int> _acknowledged = [0];
+    private readonly Dictionary<(SimulatedServer, string), Action> _triggers = [];
     private int _rows;
 
     private SimulatedDatabase(Cluster cluster, OcfResource clone, List<Resource> resources)
@@ -58,7 +59,29 @@ internal sealed class SimulatedDatabase
                 $"{server.Machine.Name} is promoted without {_acknowledged.Except(server.Log).Count()} acknowledged rows");
     }
 
-    public void Repair() => Servers.ForEach(server => server.Repair());
+    public void Repair()
+    {
+        _triggers.Clear();
+        Servers.ForEach(server => server.Repair());
+    }
+
+    /// <summary>For a fault at the worst moment: it happens once, right after the server's next step of that name.</summary>
+    public void After(SimulatedServer server, string step, Action fault) => _triggers[(server, step)] = fault;
+
+    public void Announce(SimulatedServer server, string step)
+    {
+        if (_triggers.Remove((server, step), out var fault))
+            _cluster.Scheduler.After(TimeSpan.Zero, fault);
+    }
+
+    /// <summary>A primary that waits for no standby releases all commits.</summary>
+    public void AcknowledgeLoneWrites()
+    {
+        if (Primary is not { Setting.IsBinding: false } primary || !primary.Machine.Serves(_vip))
+            return;
+        _acknowledged.AddRange(primary.Log.Skip(_acknowledged.Count));
+        Acknowledged = _acknowledged.Count;
+    }
 
     private IEnumerable<SimulatedServer> InReachOf(SimulatedServer primary) => Servers.Where(one =>
         one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false } && !primary.IsCutOff && one.Identifier == primary.Identifier
@@ -78,11 +101,12 @@ internal sealed class SimulatedDatabase
 
         foreach (var standby in Standbys.Where(_ => !_cluster.HostRandom.OneIn(3)))
         {
-            standby.Follow(primary);
+            standby.Follow(primary, standby.Lag);
             // As in PostgreSQL, a standby confirms an offset, whatever it has there.
             _acknowledged.AddRange(primary.Log.Take(standby.Log.Count).Skip(_acknowledged.Count));
         }
 
+        AcknowledgeLoneWrites();
         Acknowledged = _acknowledged.Count;
         if (primary.Log.Count < Acknowledged + 3)
             Write(primary);

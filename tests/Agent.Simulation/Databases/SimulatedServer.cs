@@ -41,6 +41,11 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public bool IsCutOff { get; set; }
 
+    /// <value>As a standby it stays connected, but so many rows behind.</value>
+    public int Lag { get; set; }
+
+    public SimulatedSetting Setting { get; } = new(machine);
+
     public bool IsFull { get; set; }
 
     /// <value>How long it takes to replay its log, and to start.</value>
@@ -60,6 +65,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     public void Start()
     {
         machine.Kernel.Services.Add(database.Clone.Identity);
+        Setting.Load();
         (WasPrimary, WasShutDown, Stamp) = (false, false, Stamp + 1);
     }
 
@@ -100,12 +106,12 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     public void Replay() => (WasPrimary, WasShutDown, Stamp) = (false, true, Stamp + 1);
 
     /// <summary>Nothing happens to a copy that has diverged.</summary>
-    public void Follow(SimulatedServer primary)
+    public void Follow(SimulatedServer primary, int lag = 0)
     {
         if (!primary.Has(Log))
             return;
-        Log.AddRange(primary.Log.Skip(Log.Count));
-        Forks = primary.Forks;
+        Log.AddRange(primary.Log.SkipLast(lag).Skip(Log.Count));
+        Forks = [.. primary.Forks.Where(fork => lag == 0 || fork.Offset < (ulong)Log.Count)];
     }
 
     /// <summary>Each row is written once, after the ones before it.</summary>
@@ -121,6 +127,8 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     public void Repair()
     {
         IsCutOff = false;
+        Lag = 0;
+        Setting.Delay = default;
         IsFull = false;
         Slowness = default;
         HangsIn = null;
@@ -141,8 +149,9 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
         IsPrimary = IsPrimary,
         IsStreaming = database.Standbys.Contains(this),
         WriteObstacle = HasLowLimit && !IsPrimary ? Sentence.Verbatim("max_connections is too low") : null,
-        IsSynchronous = true,
-        NeededStandbys = 1,
+        IsSynchronous = Setting.IsOn,
+        AppliesSettings = Setting.IsApplied,
+        NeededStandbys = Setting.IsOn ? 1 : 0,
         ReadyStandbys = IsPrimary ? database.Standbys.Count() : 0,
         Followers = IsPrimary ? [.. database.Standbys.Select(one => new Follower(one.Machine.Name, (ulong)one.Log.Count))] : [],
     };

@@ -2,7 +2,8 @@ namespace ClusterPortal.Agent.Simulation.Histories;
 
 /// <summary>
 /// The cluster of the PostgreSQL guide under faults that overlap, with no repair but the printed remedies. After each storm, one fault of
-/// the primary must end within the guide's time. In every fourth history the clone is not coordinated.
+/// the primary must end within the guide's time. In every fourth history the clone is not coordinated. In every second one the primary may
+/// commit alone, and in half of those the third node is a witness.
 /// </summary>
 internal sealed class DatabaseDraw
 {
@@ -11,17 +12,23 @@ internal sealed class DatabaseDraw
     private readonly Prng _random;
     private readonly string[] _nodes;
     private readonly bool _isCoordinated;
+    private readonly bool _commitsAlone;
     private readonly Tale _tale;
 
     private DatabaseDraw(Plan plan)
     {
         (_random, _isCoordinated) = (new(plan.Seed), plan.Seed % 4 != 0);
-        _nodes = [.. Enumerable.Range(1, Math.Max(3, plan.Nodes ?? _random.Pick([3, 3, 3, 4, 5]))).Select(i => $"host{i}")];
+        _commitsAlone = plan.Seed % 2 == 1;
+        var hasWitness = plan.Seed % 4 == 1 && plan.Nodes is null or 3;
+        var count = hasWitness ? 3 : Math.Max(3, plan.Nodes ?? _random.Pick([3, 3, 3, 4, 5]));
+        _nodes = [.. Enumerable.Range(1, count).Select(i => $"host{i}")];
+        string[] witness = hasWitness ? ["host3 only votes", "quorum with witness host3"] : [];
+        string[] commits = _commitsAlone ? ["db may commit alone"] : [];
         _tale = new($"Drawn from seed {plan.Seed}.",
         [
             $"{_nodes.Length} nodes", $"everything takes its time by seed {_random.Next()}", $"fence device for {All}",
             $"group servers of {(_isCoordinated ? "database" : "stateful")} db", "group database of role db-primary, 192.0.2.100",
-            "database runs with servers", "servers moves after 3 failures", "database moves after 3 failures",
+            "database runs with servers", "servers moves after 3 failures", "database moves after 3 failures", .. witness, .. commits,
         ]);
     }
 
@@ -42,9 +49,11 @@ internal sealed class DatabaseDraw
         return draw._tale.Text();
     }
 
+    private string Others(string node) => string.Join(", ", _nodes.Where(other => other != node));
+
     private void Say(params string[] lines) => Array.ForEach(lines, _tale.Say);
 
-    private void Repair() => Say("everything is repaired", "the faults of the database end", Restored);
+    private void Repair() => Say("the faults of the database end", "everything is repaired", Restored);
 
     private void Storm()
     {
@@ -52,7 +61,9 @@ internal sealed class DatabaseDraw
         {
             var (fault, end) = DrawFault();
             var node = _random.Pick(_nodes);
-            Say(_random.OneIn(3) ? "where the primary is: " + fault : fault.Replace("NODE", node, StringComparison.Ordinal));
+            var hitsPrimary = _random.OneIn(3);
+            foreach (var part in fault.Split("; "))
+                Say(hitsPrimary ? "where the primary is: " + part : part.Replace("NODE", node, StringComparison.Ordinal));
             var lasts = _random.Below(20_000);
             foreach (var line in _nodes.Select(one => end?.Replace("NODE", one, StringComparison.Ordinal)).OfType<string>().Distinct())
                 _tale.Later(lasts, line);
@@ -62,7 +73,7 @@ internal sealed class DatabaseDraw
         _tale.End();
     }
 
-    private (string Fault, string? End) DrawFault() => _random.Below(_isCoordinated ? 23 : 18) switch
+    private (string Fault, string? End) DrawFault() => _random.Below(_commitsAlone ? 33 : _isCoordinated ? 23 : 18) switch
     {
         < 3 => ("power off NODE", "power on NODE"),
         3 => ($"power off {All}", "power on NODE"),
@@ -83,6 +94,13 @@ internal sealed class DatabaseDraw
         20 => ("a promotion ends the server on NODE", "the faults of the database end"),
         21 => ("no connection is free on NODE", "the faults of the database end"),
         22 => ("the archiver of NODE hangs", "the faults of the database end"),
+        23 or 24 => ("the database of NODE cannot replicate", "the database of NODE replicates again"),
+        25 or 26 => ($"the database of NODE lags by {_random.Pick([1, 2, 1_000])} rows", "the database of NODE lags by 0 rows"),
+        27 => ($"the checkpointer of NODE is busy for {1 + _random.Below(8)} s", null),
+        28 => ("as soon as NODE clears its setting: power off NODE", null),
+        29 => ("as soon as NODE restores its setting: the database crashes on NODE", null),
+        30 or 31 => ("as soon as NODE ends the mark: power off NODE", null),
+        32 => (string.Join("; ", _nodes.Select(node => $"cut {node} from {Others(node)}")), "heal the network"),
         _ => ("an operator follows the remedies", null),
     };
 

@@ -13,6 +13,15 @@ internal static class DatabaseSentences
             if (s.Cluster.Database!.Primary is { } primary)
                 _ = Actions.Do(s, a[0].Replace("NODE", primary.Machine.Name, StringComparison.Ordinal)) ?? throw new FormatException(a[0]);
         });
+        foreach (var step in (string[])["clears its setting", "restores its setting", "ends the mark"])
+        {
+            known.Add($"as soon as {{node}} {step}: {{action...}}", (s, a) =>
+                s.Cluster.Database!.After(On(s, a[0]), step, () => _ = Actions.Do(s, a[1]) ?? throw new FormatException(a[1])));
+        }
+
+        known.Add("the database of {node} lags by {number} rows", (s, a) => On(s, a[0]).Lag = Words.Number(a[1]));
+        known.Add("the database of {node} replicates again", (s, a) => On(s, a[0]).IsCutOff = false);
+        known.Add("the checkpointer of {node} is busy for {time...}", (s, a) => On(s, a[0]).Setting.Delay = Words.Time(a[1]));
         known.Add("the database crashes on {node}", (s, a) => On(s, a[0]).Crash());
         known.Add("the database disk of {node} fills up", (s, a) => On(s, a[0]).IsFull = true);
         known.Add("the database of {node} cannot replicate", (s, a) => On(s, a[0]).IsCutOff = true);
@@ -42,6 +51,8 @@ internal static class DatabaseSentences
         });
         known.Add("the database of {node} warns {words...}", (s, a) => Await(s, "30 s",
             () => On(s, a[0]).Machine.Copy!.Core.Status.Warnings.Any(one => one.Contains(a[1], StringComparison.Ordinal)), () => { }));
+        known.Add("the database of {node} is alone", (s, a) =>
+            Await(s, "10 s", () => On(s, a[0]).Machine.Copy!.Core.Status.Report?.Alone == true, () => { }));
         known.Add("the remedies restore every copy within {time...}", (s, a) =>
         {
             var good = 0;
@@ -69,8 +80,11 @@ internal static class DatabaseSentences
         });
     }
 
-    private static bool IsWell(Stage stage, Machine machine) => machine.Healthy && stage.Cluster.Database!.Primary is not null
-        && machine.Copy!.Core.Status is { Report.Replicating: not false, Warning: null }
+    private static bool IsWell(Stage stage, Machine machine) =>
+        machine.Healthy && (machine.Name == stage.Cluster.Topology.Quorum.Witness || HasGoodCopy(stage, machine));
+
+    private static bool HasGoodCopy(Stage stage, Machine machine) => stage.Cluster.Database!.Primary is not null
+        && machine.Copy!.Core.Status is { Report: { Replicating: not false, Alone: null }, Warning: null }
         && stage.Report(machine.Name).Groups.All(group => group.FailCount == 0
             && group.State == (group.Group == "servers" || On(stage, machine.Name).IsPrimary ? GroupState.Started : GroupState.Stopped));
 

@@ -19,6 +19,7 @@ public sealed class DrawnFieldTests
         ["NodeAddress.Path"] = "It only names its path, and is drawn with that.",
         ["PrimaryResource.Of"] = "It is drawn with its clone. Another value is valid only with other constraints.",
         ["OcfResource.Coordinated"] = "The simulated programs use no attributes and get no notifications.",
+        ["OcfResource.CommitAlone"] = "It is valid only for a coordinated clone.",
         ["OcfResource.NotifyTimeoutMs"] = "It is valid only for a coordinated clone.",
         ["VirtualService.Fwmark"] = "No topology declares the firewall rules that decide which clients get a mark.",
     };

@@ -42,6 +42,9 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
     /// <value>A revision changes it without a restart.</value>
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Declared.NotifyTimeoutMs ?? Declared.MonitorTimeoutMs);
 
+    public TimeSpan? Patience =>
+        Declared.CommitAlone == true && around.Topology() is { } topology ? TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs) : null;
+
     private OcfResource Declared => around.Topology()?.Groups.SelectMany(group => group.Resources).OfType<OcfResource>()
         .FirstOrDefault(declared => declared.Name == Clone.Name) ?? Clone;
 

@@ -44,6 +44,9 @@ internal static class OffloadedDatabase
 
         public Routine<bool> NoteDivergence(Divergence divergence) => thread.Offload(() => server.NoteDivergence(divergence), _ => false);
 
+        public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) =>
+            thread.Offload(() => server.SetSynchronousStandbys(nodes), _ => false);
+
         public Routine<string> LastWords() => thread.Offload(new PostgresLog(server).LastWords, _ => "");
 
         public Routine<bool> WaitsOnlyForArchiver() => thread.Offload(server.Archiver.HoldsUpShutdown, _ => false);

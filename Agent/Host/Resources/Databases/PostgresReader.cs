@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
@@ -9,9 +8,11 @@ namespace ClusterPortal.Agent.Host.Resources.Databases;
 internal sealed class PostgresReader(PostgresServer server, ulong port)
 {
     private const int PageBytes = 8_192;
-    private const int PsqlCouldNotConnect = 2;
 
-    /// <summary>A standby has no received position until it has replayed its own log and asks for more.</summary>
+    /// <summary>
+    /// A standby has no received position until it has replayed its own log and asks for more. Sessions learn of a change of the
+    /// synchronous standbys from the checkpointer, which reloads its settings only where it sleeps.
+    /// </summary>
     private const string Query = $"""
         select system_identifier, pg_is_in_recovery(),
           case when pg_is_in_recovery() then pg_last_wal_receive_lsn() else pg_current_wal_flush_lsn() end, pg_last_wal_replay_lsn(),
@@ -19,9 +20,11 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
           case when names = '' then '' when current_setting('synchronous_commit') in ('off', 'local') then '0'
             else coalesce(substring(names from '([0-9]+)[[:space:]]*[(]'), '1') end,
           pg_size_bytes(current_setting('wal_segment_size')), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
-          {PostgresWriteTest.Suspicion}, current_setting('recovery_min_apply_delay') <> '0'
+          {PostgresWriteTest.Suspicion},
+          exists (select from pg_stat_activity where wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')),
+          current_setting('recovery_min_apply_delay') <> '0'
         from pg_control_system(), current_setting('synchronous_standby_names') names;
-        select state = 'streaming', sync_state, replay_lsn, application_name from pg_stat_replication
+        select state = 'streaming', sync_state, replay_lsn, application_name, flush_lsn from pg_stat_replication
         where pid <> pg_backend_pid() limit 40;
         """;
 
@@ -38,15 +41,16 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
     /// <param name="isDelayed">The server is set to replay its log late.</param>
     public CopyReading? Read(out bool isDelayed)
     {
-        var end = RunQuery();
+        var end = server.RunAlsoWhenFull(port, Query);
         var rows = Array.ConvertAll(end.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries), row => row.Split('|'));
         isDelayed = rows is [[.., "t"], ..];
         if (!end.Ok || rows.FirstOrDefault() is not
-            [var database, var standby, var last, var replay, var streams, var archive, var needs, var size, var paused, var doubt, _])
+            [var database, var standby, var last, var replay, var streams, var archive, var needs, var size, var paused, var doubt,
+            var reloads, _])
             return null;
         var offset = PostgresFiles.Offset(last);
         var applied = PostgresFiles.Offset(replay);
-        var followers = rows[1..].Where(row => row.Length == 4).ToList();
+        var followers = rows[1..].Where(row => row.Length == 5).ToList();
         if (server.Files.Describe(database, Math.Max(offset, applied), CopyState.Number(size)) is not { } reading)
             return null;
         return reading with
@@ -61,23 +65,21 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
             WriteRefusal = doubt == "t" ? PostgresWriteTest.Refusal(server, port) : null,
             HasArchive = archive == "t",
             IsSynchronous = needs != "",
+            AppliesSettings = reloads == "t",
             NeededStandbys = (int)CopyState.Number(needs),
             ReadyStandbys = followers.Count(row => row is ["t", "sync" or "quorum", ..]),
-            Followers = followers.ConvertAll(row => new Follower(
-                row[3], row[0] == "t" ? PostgresFiles.Offset(row[2]) : null, needs is "" || row is not ["t", "async", not "", _])),
+            Followers = followers.ConvertAll(row => FollowerOf(row, isSynchronous: needs != "")),
         };
     }
 
-    /// <summary>
-    /// A primary without a free connection must still tell whether it can commit, and WAL senders have a limit of their own. A standby
-    /// in that state stays unread, which keeps it from a promotion that pgsqlms would fail.
-    /// </summary>
-    private ProgramEnd RunQuery()
+    private static Follower FollowerOf(string[] row, bool isSynchronous)
     {
-        var end = server.RunQuery(port, Query, PostgresServer.QueryTimeout);
-        if (end.ExitCode != PsqlCouldNotConnect || File.Exists(Path.Combine(server.Files.Folder, "standby.signal")))
-            return end;
-        return server.RunQuery(port, Query, PostgresServer.QueryTimeout, login: "replication=database");
+        var streams = row[0] == "t";
+        var mayConfirm = !isSynchronous || row is not ["t", "async", not "", ..];
+        return new(Node: row[3], Applied: streams ? PostgresFiles.Offset(row[2]) : null, mayConfirm)
+        {
+            Flushed = streams ? PostgresFiles.Offset(row[4]) : null,
+        };
     }
 
     /// <summary>A standby stores its primary's limits in the control file, and pauses if its own are lower. A promotion ends it.</summary>

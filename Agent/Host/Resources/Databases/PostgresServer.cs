@@ -59,6 +59,27 @@ internal sealed class PostgresServer(OcfResource clone)
         new(CopyAttributes.ScoreKey(clone.Name, node), "1001"),
     ];
 
+    /// <inheritdoc cref="IDiskDatabase.SetSynchronousStandbys"/>
+    public bool SetSynchronousStandbys(IReadOnlyList<string> nodes)
+    {
+        var names = string.Join(", ", nodes.Select(node => '"' + node.Replace("\"", "\"\"", StringComparison.Ordinal) + '"'));
+        var value = nodes.Count == 0 ? "" : $"ANY 1 ({names})".Replace("'", "''", StringComparison.Ordinal);
+        return RunAlsoWhenFull(Port, $"alter system set synchronous_standby_names = '{value}'; select pg_reload_conf();").Ok;
+    }
+
+    /// <summary>
+    /// Commits that wait for a standby soon use up a primary's connections, but WAL senders have a limit of their own. A standby in that
+    /// state stays unread, which keeps it from a promotion that pgsqlms would fail.
+    /// </summary>
+    public ProgramEnd RunAlsoWhenFull(ulong port, string query)
+    {
+        const int psqlCouldNotConnect = 2;
+        var end = RunQuery(port, query, QueryTimeout);
+        if (end.ExitCode != psqlCouldNotConnect || File.Exists(Path.Combine(Files.Folder, "standby.signal")))
+            return end;
+        return RunQuery(port, query, QueryTimeout, login: "replication=database");
+    }
+
     /// <summary>The shell splits start_opts, as it does for pgsqlms.</summary>
     public ProgramEnd Setting(string name) => ProgramRun.Run(
         AsUser("sh", "-c", "exec \"$@\" " + StartOptions, "sh", Program("postgres"), "-C", name, "-D", Settings),

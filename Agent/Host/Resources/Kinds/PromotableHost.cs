@@ -15,6 +15,8 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
 
     public IReadOnlyList<string> Nodes => [around.Node];
 
+    public TimeSpan? Patience => null;
+
     public IDatabase? Database => null;
 
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs);

@@ -1,0 +1,70 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Finds the nodes whose loss would end the quorum of a cluster that could otherwise spare them.</summary>
+internal sealed class LastVotes
+{
+    /// <summary>Two nodes notice a third one's loss or return at different times, and report it at different times.</summary>
+    private const int SettlingMs = 5_000;
+
+    private readonly ClusterView _view;
+    private readonly ClusterTopology _topology;
+    private readonly List<string> _alive;
+
+    public LastVotes(ClusterView view)
+    {
+        _view = view;
+        _topology = view.Status.Topology;
+        var heard = view.Deciding.SelectMany(report => report.Peers.Where(peer => peer.Up).Select(peer => peer.Node).Append(report.Node));
+        _alive = [.. Voters.Intersect(heard, StringComparer.Ordinal)];
+    }
+
+    private IEnumerable<string> Voters => _topology.Nodes.Where(node => node.Votes > 0).Select(node => node.Name);
+
+    private int Total => VotesOf(Voters);
+
+    private bool StopsWithoutMajority =>
+        _topology.Quorum is { Policy: QuorumPolicy.Majority or QuorumPolicy.Witness, NoQuorum: NoQuorumPolicy.Stop }
+        && _view is { HasQuorum: true, IsObserved: false } && _view.Quorum!.VotesTotal == Total;
+
+    /// <summary>While a voter is lost. Its own problem raises the alert, so this only adds to the verdict.</summary>
+    public void AddTo(Dictionary<string, string> verdict)
+    {
+        if (!StopsWithoutMajority || VotesOf(_alive) == Total)
+            return;
+        var needed = _alive.FindAll(node => !IsMajority(_alive.Where(other => other != node)));
+        if (needed.Count > 0)
+            verdict["lastVoters"] = Finding.Some(needed);
+    }
+
+    public IEnumerable<Finding> Findings()
+    {
+        if (!StopsWithoutMajority || VotesOf(_alive) < Total)
+            return [];
+        return _alive.Where(IsOnlyLink).Take(1).Select(node => new Finding(ProblemCode.LastVote, ProblemSeverity.Warning,
+            SubjectKind.Cluster, "", $"The other nodes reach a majority only with {node}, so nothing can fail over from it.",
+            ProblemRemedies.RestoreHeartbeats)
+        { Nodes = [node] });
+    }
+
+    /// <summary>The others would have the votes, but none of them hears enough of the rest.</summary>
+    private bool IsOnlyLink(string node)
+    {
+        var others = _alive.FindAll(other => other != node);
+        var reports = others.Select(_view.ReportOf).OfType<NodeReport>().ToList();
+        return IsMajority(others) && reports.Count > 0
+            && reports.TrueForAll(report => !IsMajority(others.Where(other => !IsLongUnheard(report, other))));
+    }
+
+    private bool IsLongUnheard(NodeReport report, string other) =>
+        report.Peers.FirstOrDefault(peer => peer.Node == other) is { Up: false } silent
+        && (silent.LastHeardMs ?? report.UptimeMs) > _topology.Timing.DeadtimeMs + SettlingMs
+        && !(_view.ReportOf(other)?.UptimeMs < _topology.Timing.DeadtimeMs + SettlingMs);
+
+    private bool IsMajority(IEnumerable<string> nodes) => 2 * VotesOf(nodes) > Total;
+
+    private int VotesOf(IEnumerable<string> nodes) => _topology.Nodes.IntersectBy(nodes, node => node.Name).Sum(node => node.Votes);
+}
