@@ -238,6 +238,15 @@ public sealed partial class ClusterNode
 
     private void EvaluateNow() => _evaluateAt = _fixedTimerAt = _step.Now;
 
+    /// <summary>The confirmations come with the new rule, because fencing might switch a lost node on again.</summary>
+    private void Recover(IReadOnlyList<string> lost)
+    {
+        var voters = lost.Select(Roster.IndexOf).Where(node => node >= 0).Aggregate(NodeSet.None, (set, node) => set.With(node));
+        _views.RefuseTermsUpTo(_quorum.GiveUp(voters, _views.HighestKnownTerm));
+        foreach (var node in lost)
+            _fencer.Take(new NodeFenced(node));
+    }
+
     private void Take(NodeInput input)
     {
         switch (input)
@@ -252,7 +261,7 @@ public sealed partial class ClusterNode
             case StandbyChanged standby: SetStandby(standby); break;
             case MoveRequested move: RequestMove(move.Group, move.Target); break;
             case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
-            case VotersLost: _views.RefuseTermsUpTo(_quorum.GiveUpAbsentVoters(_views.HighestKnownTerm)); break;
+            case VotersLost lost: Recover(lost.Nodes); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
             case LinksChanged links: _listening.Take(links); break;
             case ExclusionNotice notice: _dismissal.Take(notice, serves: _groups.Table.Running > 0); break;

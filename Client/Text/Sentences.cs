@@ -53,6 +53,8 @@ public static class Sentences
         sentence = $"{sentence} {localizer.Clients(verdict.Data)}".TrimEnd();
         if (verdict.Data.ContainsKey("held"))
             sentence = $"{sentence} {localizer.Say("VerdictHeld", verdict.Data)}";
+        if (verdict.Data.ContainsKey("lastVoters"))
+            sentence = $"{sentence} {localizer.Say("VerdictLastVoters", verdict.Data)}";
         return verdict.Data.TryGetValue("previousRule", out var rule)
             ? $"{sentence} {localizer.Say("PreviousRule_" + rule, verdict.Data)}"
             : sentence;

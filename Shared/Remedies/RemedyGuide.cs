@@ -101,7 +101,7 @@ public static class RemedyGuide
     /// <summary>What the list of problems has no room for.</summary>
     private static Sentence? Hint(string code) => code switch
     {
-        ProblemCode.NoQuorum => $"If the nodes are gone for good, recover quorum as the backup guide describes.",
+        ProblemCode.NoQuorum => $"If the nodes are gone for good, run \"clusterportal recover\" on one remaining node.",
         ProblemCode.QuorumTwice or ProblemCode.AddressTwice or ProblemCode.GroupTwice =>
             $"To prevent it, add a third voter and choose the quorum policy \"majority\".",
         ProblemCode.NodeLost or ProblemCode.NodePartitioned or ProblemCode.PathDown =>

@@ -161,8 +161,8 @@ public sealed record FenceRequested(string Node) : NodeInput;
 /// <summary>A fence device or an operator confirms that a node is off. That holds until the node sends again.</summary>
 public sealed record NodeFenced(string Node) : NodeInput;
 
-/// <summary>An operator confirms that the voters whom this node does not hear are off. Only the others' votes count from now on.</summary>
-public sealed record VotersLost : NodeInput;
+/// <summary>An operator confirms that these nodes, and any removed voters, are off. Only the others' votes count from now on.</summary>
+public sealed record VotersLost(IReadOnlyList<string> Nodes) : NodeInput;
 
 /// <summary>No device could fence the node.</summary>
 public sealed record FenceFailed(string Node, Sentence Error) : NodeInput

@@ -171,9 +171,9 @@ internal sealed class Electorate
     /// </summary>
     /// <param name="highestTerm">The highest that this node knows of.</param>
     /// <returns>The term above which the next view must lie, so that its records replace any that the lost voters have.</returns>
-    public ulong GiveUpAbsentVoters(ulong highestTerm)
+    public ulong GiveUp(NodeSet lost, ulong highestTerm)
     {
-        var remaining = _declared.Among(_peers.Up.With(_cluster.Self));
+        var remaining = _declared.Among(_declared.Nodes - lost);
         if (remaining.Total == 0)
             return 0;
         var term = Math.Max(highestTerm, _wanted.Since >> SinceBits) + RecoveryTerms;

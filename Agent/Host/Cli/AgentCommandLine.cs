@@ -46,6 +46,7 @@ public static class AgentCommandLine
         new SetupCommands().Join(),
         EnrollCommand.Build(),
         AdoptCommand.Build(time),
+        RecoverCommand.Build(),
         ForgetStateCommand.Build(),
         DrbdCommand.FencePeer(time),
         DrbdCommand.AcceptCopy(),

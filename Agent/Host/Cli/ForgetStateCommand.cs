@@ -6,7 +6,7 @@ using ClusterPortal.Agent.Host.State.Control;
 namespace ClusterPortal.Agent.Host.Cli;
 
 /// <summary>
-/// <c>forget-state</c>. It neither stops nor starts the agent: in a recovery, all nodes must have forgotten before the first one starts.
+/// <c>forget-state</c>. It neither stops nor starts the agent: several nodes may have to forget before the first one starts.
 /// </summary>
 internal static class ForgetStateCommand
 {

@@ -14,7 +14,7 @@ internal static class CommandList
         new("Migrate from other software", "check-take-over take-over hand-back"),
         new("Use a portal", "login logout alerts availability create delete import collect rotate-keys wait cancel demonstration"),
         new("Set up this machine", "init join enroll adopt run routing-config restore-host check-config", IsOfNode: true),
-        new("Repair this node", "rebuild accept-copy drbd-accept-copy forget-state attribute cut-over ipvs", IsOfNode: true),
+        new("Repair this node", "recover rebuild accept-copy drbd-accept-copy forget-state attribute cut-over ipvs", IsOfNode: true),
         new("For probes and other programs", "probe udp-echo drbd-fence-peer ocf-check", IsOfNode: true),
     ];
 

@@ -34,6 +34,7 @@ internal static class Wording
         + (verdict.Data.TryGetValue("clients", out var clients)
             ? " " + Say(EvidenceFamily(verdict), verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data) : "")
         + (verdict.Data.ContainsKey("held") ? " " + Say("VerdictHeld", variant: null, verdict.Data) : "")
+        + (verdict.Data.ContainsKey("lastVoters") ? " " + Say("VerdictLastVoters", variant: null, verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
 
     /// <summary>A sentence about the cluster's state, after the words of the program whose failure has led to it.</summary>

@@ -38,6 +38,27 @@ public sealed class CopyProblemTests
         Assert.Equal(warns, view.Verdict.Data.GetValueOrDefault("reason") == ProblemCode.NotSynchronous);
     }
 
+    [Fact]
+    public void A_lone_primary_is_a_warning_that_follows_from_its_standbys()
+    {
+        var view = View((Primary with { NeededStandbys = null, Alone = true }, null), (Behind, "copy-behind db: slow"), (Behind, null));
+
+        var lone = Assert.Single(view.Problems, problem => problem.Code == ProblemCode.LastCopy);
+        Assert.Equal("Only host1 has the current data of db, so no other copy can take over.", lone.Message);
+        Assert.Equal((ProblemSeverity.Warning, 1), (lone.Severity, lone.Causes.Count));
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_primary_with_one_standby_is_told_what_the_next_failure_would_do(bool thirdReplicates, bool isTold)
+    {
+        var view = View((Primary, null), (Replicating, null), (thirdReplicates ? Replicating : Behind, null));
+
+        var told = view.Problems.Where(problem => problem is { Code: ProblemCode.LastCopy, Severity: ProblemSeverity.Info });
+        Assert.Equal(isTold ? ["db commits nothing after the loss of any one of host1, host2."] : [], told.Select(one => one.Message));
+    }
+
     [Theory]
     [InlineData("host1", false, true)]
     [InlineData("host2", false, true)]

@@ -69,7 +69,6 @@ internal static class Actions
         known.Add("cleanup {group}", (s, a) => s.TellAll(new CleanupRequested(a[0])));
         known.Add("restart {group}", (s, a) => s.TellAll(new RestartRequested(a[0])));
         known.Add("fence {node}", (s, a) => s.TellAll(new FenceRequested(a[0])));
-        known.Add("recover quorum on {node}", (s, a) => s.Tell(a[0], new VotersLost()));
         known.Add("confirm that {node} is off", (s, a) => s.TellCoordinator(new NodeFenced(a[0])));
 
         known.Add("the condition of {group} fails on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Faulted)));

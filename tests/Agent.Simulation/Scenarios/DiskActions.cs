@@ -16,6 +16,12 @@ internal static class DiskActions
         known.Add("restore the disk of {node}", (s, a) => s.Cluster[a[0]].Restore(forgets: false));
         known.Add("restore the disk of {node}, and forget an outdated state", (s, a) =>
             s.Cluster[a[0]].Restore(forgets: !s.Cluster[a[0]].BackupIsOfUse));
+        known.Add("recover quorum on {node} without {nodes...}", (s, a) =>
+        {
+            s.Cluster.Attributes.GiveUp();
+            s.Cluster.Voters.Recovered();
+            s.Tell(a[0], new VotersLost(Words.List(a[1])));
+        });
         known.Add("give up the absent voters on {nodes...}", (s, a) => Recover(s.Cluster, Words.List(a[0])));
         known.Add("a clone of {node} boots, unless it would be a quorum by itself", (s, a) =>
         {
@@ -32,7 +38,7 @@ internal static class DiskActions
         });
     }
 
-    /// <summary>The manual's recovery from a permanent loss of quorum.</summary>
+    /// <summary>The recovery of releases before 0.7.0, with forget-state.</summary>
     private static void Recover(Cluster cluster, string[] remaining)
     {
         cluster.Attributes.GiveUp();

@@ -16,6 +16,28 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
     private AgentCluster _hosts = null!;
 
     [RootFact]
+    public async Task A_witness_that_could_not_vote_does_not_join()
+    {
+        await using var cluster = new RealCluster();
+        _hosts = cluster.Agents;
+        var join = $"join --witness --node c < {StartPair()}";
+        var before = Agent(1, "export").Split('\n')[1..];
+        using (var host = new NamespaceThread(_hosts.Network.Host(3)))
+        using (host.Run(() => new System.Net.Sockets.UdpClient(694)))
+            Assert.Contains("another program has the UDP port", Agent(3, join, exitCode: 1));
+
+        // As behind NAT: answers come back, but nothing arrives at the heartbeat port.
+        _hosts.Run(3, "nft 'add table ip t; add chain ip t c { type filter hook input priority 0; }; add rule t c udp dport 694 drop'");
+        Assert.Contains("the heartbeats of a, b do not arrive", Agent(3, join, exitCode: 1));
+        Assert.Equal(before, Agent(1, "export").Split('\n')[1..]);
+
+        _hosts.Run(3, "nft flush ruleset");
+        Agent(3, join);
+        _hosts.Start(3);
+        _hosts.WaitForStatus(3, "3 of 3 votes, 2 needed");
+    }
+
+    [RootFact]
     public async Task A_pair_gains_a_witness_and_is_adopted()
     {
         await using var cluster = new RealCluster();

@@ -44,9 +44,9 @@ internal static class RemedyCases
         new(NoQuorum, "cut", $"{Web} | cut host1 from host2, host3 | cut host2 from host3",
             "No node hears any other => heal the network"),
         new(NoQuorum, "gone for good", $"{Web} | power off host2, host3",
-            "back: (host.), (host.).*gone for good.*remove them => revise on host1 alone: remove $1; remove $2",
-            "off for good, run '(.*?)' and '(.*?)' on all of (host.), and only then '(.*?)' => $3 runs $1 | after 10 s"
-            + " | $3 runs $2 | $3 runs $4"),
+            "gone for good, switch them off and run '(.*?)' on one remaining node => host1 runs $1"),
+        new(NoQuorum, "removed, and gone for good", $"{Web} | power off host2, host3 | revise on host1 alone: remove host2; remove host3",
+            "off for good, run '(.*?)' on one of (host.) => $2 runs $1"),
         new(NoQuorum, "removed at once",
             $"{Web} | kill the agent on host2, host3 | after 5 s | revise on host1 alone: remove host2; remove host3",
             "roll the removal back => roll back",
@@ -141,8 +141,8 @@ internal static class RemedyCases
             "Roll the change back, start the absent nodes, and repeat => roll back | power on host1 | the revision reaches host1"
             + " | after 15 s | revise: remove host1 | after 15 s | power off host1 | host2 reads the attributes | after 1 s"),
         new(NodeWarning.RecordsUnconfirmed, "gone for good", LastToRemember,
-            "off for good, run '(.*?)' and '(.*?)' on all remaining nodes, and only then '(.*?)' => host2 runs $1 | host3 runs $1"
-            + " | after 10 s | host2 runs $2 | host3 runs $2 | host2 runs $3 | host3 runs $3 | after 15 s"),
+            "off for good, run '(.*?)' on one remaining node => host2 runs $1 | after 15 s"),
+        new(LastVote, "one link", $"{Web} | cut host2 from host3 | after 10 s", "Restore the heartbeats => heal the network"),
         new(NodeWarning.UnorderedCopy, "by hand", $"{Service} | app is started by hand on host2 | after 60 s",
             "stop the other => app ends on host2"),
         new(NodeWarning.CopyAdopted, "by hand",
@@ -181,7 +181,7 @@ internal static class RemedyCases
         ("OCF agents", [NodeWarning.ToolRefused]),
         ("a database; build/ledger follows these remedies",
             [NodeWarning.CopyBehind, NodeWarning.CopyNeedsRebuild, NodeWarning.NoCurrentCopy, NodeWarning.CannotCommit]),
-        ("a database's own settings", [NotSynchronous]),
+        ("a database's own settings", [NotSynchronous, LastCopy]),
         ("the portal's tokens, certificate and PostgreSQL", [PortalUpkeep]),
         ("a cloud", [NotAttached, AttachUnknown, ProbePortClosed]),
         ("the host code that reads DRBD and warns of it",

@@ -67,9 +67,9 @@ internal sealed class TroubledCluster
             case ["clusterportal", "delete", "agent", var node]: Revoke(node); break;
             case ["clusterportal", .. var words]: Act(RequestOf(words)); break;
             case [var node, "runs", "systemctl", var verb, "clusterportal-agent"]: _player.Do($"{verb} the agent on {node}"); break;
-            case [var node, "runs", "clusterportal-agent", "forget-state"]:
-                Assert.Null(Cluster[node].Agent);
-                Cluster[node].LoseDisk();
+            case [var node, "runs", "clusterportal", "recover"]:
+                var lost = Cluster.Machines.Where(machine => machine.Agent is null).Select(machine => machine.Name);
+                _player.Do($"recover quorum on {node} without {string.Join(", ", lost)}");
                 break;
             case [var node, "loses", "the", "portal"]: _unreachable.Add(node); break;
             case [var node, "reaches", "the", "portal"]: _unreachable.Remove(node); break;

@@ -43,8 +43,11 @@ internal static class Joining
         {
             var standby = predecessors is [] && topology.Quorum.Witness != member
                 && present.Exists(other => other.Report.CutOver is { Observing: true });
-            return role != JoinAs.Witness || topology.Quorum.Witness == member ? (secret, member, standby)
-                : throw new AgentException($"This host is {member}, which is no witness. Run join without --witness.");
+            if (topology.Quorum.Witness == member)
+                TryDeclaredWitness(secret, present);
+            else if (role == JoinAs.Witness)
+                throw new AgentException($"This host is {member}, which is no witness. Run join without --witness.");
+            return (secret, member, standby);
         }
 
         if (role == JoinAs.Declared)
@@ -54,17 +57,46 @@ internal static class Joining
         var name = named ?? Environment.MachineName;
         if (topology.Nodes.Any(other => other.Name == name))
             throw ThisHost.NotIn(topology, $"The name {name} is taken. Correct that node's address, or give another name with --node.");
-        var draft = role == JoinAs.Witness ? WithWitness(topology, name) : WithNode(topology, name);
-        var change = new MemberChange(secret, relay.Members, output)
-        {
-            Approval = new(Allowance.None, yes: true, TimeProvider.System, CancellationToken.None),
-        };
-        var (_, revision) = change.ApplyAsync(draft, CancellationToken.None).GetAwaiter().GetResult();
-        return (secret.With(revision), name, false);
+        var added = role == JoinAs.Witness
+            ? AddWitness(secret, relay, present, name, output)
+            : Commit(secret, relay.Members, WithNode(topology, name), output);
+        return (added, name, false);
     }
 
     public static string Ports(ClusterTopology topology) =>
         string.Join(", ", topology.Paths.Where(path => path.Kind != PathKind.Serial).Select(path => path.Port).Distinct());
+
+    private static void TryDeclaredWitness(JoinSecret secret, List<Member> present)
+    {
+        using var trial = new WitnessTrial(secret, secret.Topology);
+        if (trial.Failure(present) is { } failure)
+            throw new AgentException($"Nothing was changed, because {failure}");
+    }
+
+    /// <summary>The members send heartbeats only to a node of their topology, so the trial has to follow the change.</summary>
+    private static JoinSecret AddWitness(JoinSecret secret, DirectRelay relay, List<Member> present, string name, TextWriter output)
+    {
+        var draft = WithWitness(secret.Topology, name);
+        using var trial = new WitnessTrial(secret, draft);
+        var added = Commit(secret, relay.Members, draft, output);
+        if (trial.Failure(present) is not { } failure)
+            return added;
+        relay.Topology = draft;
+        Commit(added, relay.Members, secret.Topology, TextWriter.Null, without: name);
+        throw new AgentException($"The cluster is as before, because {failure}");
+    }
+
+    /// <param name="without">A node that need not answer.</param>
+    private static JoinSecret Commit(JoinSecret secret, Members members, ClusterTopology draft, TextWriter output, string? without = null)
+    {
+        var change = new MemberChange(secret, members, output)
+        {
+            Approval = new(Allowance.None, yes: true, TimeProvider.System, CancellationToken.None),
+            Without = without is null ? [] : [without],
+        };
+        var (_, revision) = change.ApplyAsync(draft, CancellationToken.None).GetAwaiter().GetResult();
+        return secret.With(revision);
+    }
 
     private static List<Member> AwaitMembers(DirectRelay relay, List<string> names, TextWriter output)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Wire;
@@ -12,17 +13,20 @@ namespace ClusterPortal.Agent.Host.Daemon.Changes;
 internal sealed class DirectRelay : IDisposable
 {
     private readonly Socket _socket = new(SocketType.Dgram, ProtocolType.Udp);
+    private readonly ConcurrentDictionary<IPAddress, bool> _heartbeatSenders = new();
     private readonly Guid _cluster;
     private readonly SealKey[] _key;
     private readonly RelayClient _client;
     private readonly Thread _receiver;
 
-    public DirectRelay(Guid cluster, KeyRing keys, ClusterTopology topology)
+    /// <param name="local">Null: any free port.</param>
+    /// <exception cref="SocketException">That address and port cannot be bound.</exception>
+    public DirectRelay(Guid cluster, KeyRing keys, ClusterTopology topology, IPEndPoint? local = null)
     {
+        _socket.Bind(local ?? new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, 0));
         (_cluster, Topology) = (cluster, topology);
         _key = [new(keys.SendWith, Convert.FromBase64String(keys.Keys.First(key => key.Id == keys.SendWith).Secret))];
         _client = new RelayClient(() => keys, Send, () => LeaseClock.Now);
-        _socket.Bind(new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, 0));
         _receiver = new Thread(Receive) { IsBackground = true };
         _receiver.Start();
     }
@@ -31,6 +35,9 @@ internal sealed class DirectRelay : IDisposable
     public ClusterTopology Topology { get; set; }
 
     public Members Members => new(_client.Ask);
+
+    /// <summary>A packet of the cluster that answers no question has come from this address.</summary>
+    public bool HasHeartbeatFrom(IPAddress address) => _heartbeatSenders.ContainsKey(address.MapToIPv6());
 
     public void Dispose()
     {
@@ -65,11 +72,16 @@ internal sealed class DirectRelay : IDisposable
         var packet = new byte[PacketSeal.MaxLength];
         try
         {
+            var sender = _socket.LocalEndPoint!;
             while (true)
             {
-                if (PacketSeal.Open(packet.AsSpan(0, _socket.Receive(packet)), _cluster, _key, out var opened, out _)
-                    && RelayMessage.Read(opened.Body) is { } reply)
+                var length = _socket.ReceiveFrom(packet, ref sender);
+                if (!PacketSeal.Open(packet.AsSpan(0, length), _cluster, _key, out var opened, out _))
+                    continue;
+                if (RelayMessage.Read(opened.Body) is { } reply)
                     _client.Take(reply);
+                else
+                    _heartbeatSenders[((IPEndPoint)sender).Address.MapToIPv6()] = true;
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)

@@ -43,6 +43,7 @@ internal sealed class CommandTable(
         new("fence", Portal: AtOnce(here.Fence), Member: c => new(here.Fence(c))),
         new("confirm-fenced", Portal: AtOnce(here.ConfirmFenced), Socket: call => cluster.ConfirmFenced(call.Command),
             Member: c => new(here.ConfirmFenced(c))),
+        new(QuorumLoss.Verb, Socket: call => cluster.Recover(call.Request.Peers)),
         new("drill", Portal: AtOnce(here.Practise), Socket: call => control.Drill(call.Command)),
         new("run-check", Portal: here.RunCheckAsync, Member: c => new(secrets().Clean(here.RunCheckForMember(c)))),
         new("self-test", Portal: here.SelfTestAsync),

@@ -71,6 +71,8 @@ internal sealed class NodeCommands(
         ? CommandResult.Refused($"{command.Target} is not off: {Node} receives its heartbeats.")
         : OnNode(command, new NodeFenced(command.Target ?? ""));
 
+    public void GiveUp(IReadOnlyList<string> lost) => loop.Current?.Post(new VotersLost(lost));
+
     private CommandResult OnNode(AgentCommand command, NodeInput input)
     {
         if (command.Target is null || command.Target == Node)

@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Host.State.Control;
 /// <param name="Target">The node, for move, cleanup and confirm-fenced.</param>
 public sealed record ControlRequest(string Verb, string? Group = null, string? Target = null)
 {
-    /// <value>For drill: the nodes that are no longer heard. For snapshot: those that are not asked.</value>
+    /// <value>For drill: the nodes that are no longer heard. For snapshot: those that are not asked. For recover: the lost ones.</value>
     public IReadOnlyList<string> Peers { get; init; } = [];
 
     /// <value>For drill: how long.</value>

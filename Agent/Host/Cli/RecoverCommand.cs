@@ -1,0 +1,123 @@
+using System.CommandLine;
+using System.Net;
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.Daemon.Commands;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Resources.Coordinated;
+using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Time;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Networking;
+using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli;
+
+/// <summary><c>recover</c>: the remaining nodes go on after a loss of quorum. It changes no topology, so it needs no portal.</summary>
+internal sealed class RecoverCommand(string state)
+{
+    /// <summary>Enough for initdead, a database's start and the comparison of its copies.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(2);
+
+    public static Command Build()
+    {
+        var directory = AgentCommandLine.StateDirOption();
+        var yes = new Option<bool>("--yes", "-y") { Description = "Confirm without a question that the lost nodes are switched off." };
+        var command = new Command(QuorumLoss.Verb, "After a lasting loss of quorum: go on with the nodes that this one hears.")
+        {
+            yes, directory,
+        };
+        command.SetAction((parsed, cancel) =>
+            new RecoverCommand(parsed.GetRequiredValue(directory)).RunAsync(parsed.GetValue(yes), cancel));
+        return command;
+    }
+
+    private async Task<int> RunAsync(bool isConfirmed, CancellationToken cancel)
+    {
+        var (view, node) = ActionWatch.Look(state, skipped: []);
+        var own = view.ReportOf(node)!;
+        if (own.IsObserving())
+            throw new AgentException("Nothing was changed. The agent only observes, so it has no quorum to recover.");
+        var loss = new QuorumLoss(view.Status.Topology, own, [.. view.Reports.Where(report => report.Node != node)]);
+        if ((loss.Obstacle() ?? AnsweredVip(view, node)) is { } obstacle)
+            throw new AgentException("Nothing was changed. " + obstacle);
+
+        Print(Consequences(view.Status.Topology, loss));
+        if (!isConfirmed && !(Terminal.IsInteractive && await Terminal.ConfirmAsync("Are they switched off?", cancel)))
+            throw new AgentException("Nothing was changed. When they are switched off, run this again and confirm, or give --yes.");
+        ControlClient.Ask(state, new(QuorumLoss.Verb) { Peers = loss.Lost });
+        ControlClient.Ask(state, new(EventKind.OperatorAction) { Arguments = [QuorumLoss.Verb, Environment.UserName, Names(loss.Lost)] });
+        return AwaitService(node, isOnlyNode: loss.Remaining.Count == 1);
+    }
+
+    private static IEnumerable<string> Consequences(ClusterTopology topology, QuorumLoss loss)
+    {
+        var lost = Names([.. loss.Lost, .. loss.HasRemovedVoters ? ["the voters that were removed from the topology"] : (string[])[]]);
+        yield return $"These must be switched off, or both sides will run the services (split-brain): {lost}.";
+        yield return $"Only the votes of {Names(loss.Remaining)} will count, until enough of the others have joined again.";
+        var resources = topology.Groups.SelectMany(group => group.Resources);
+        foreach (var clone in resources.Where(resource => resource is OcfResource { Promotable: true }))
+            yield return $"Writes to {clone.Name} that only the lost nodes have are lost, even acknowledged ones.";
+    }
+
+    /// <summary>Behind a firewall that drops heartbeats, a lost node can still show itself by answering for a VIP.</summary>
+    private static string? AnsweredVip(ClusterView view, string node)
+    {
+        using var kernel = new LinuxKernel();
+        var own = kernel.Addresses.List();
+        var held = view.Reports.SelectMany(report => report.Addresses).Where(vip => vip.Set).Select(vip => vip.Address);
+        var vips = VipFilterControl.VipsOf(view.Status.Topology, node).ExceptBy(held, vip => vip.Address, StringComparer.Ordinal);
+        var answers = AddressProbe.Run(kernel, vips.SelectMany(vip => PlacesOf(vip, own)), own);
+        return answers.Where(answer => answer.Value is not null)
+            .Select(answer => $"A lost node may still run: the host with the MAC address {answer.Value} answers for {answer.Key.Address}.")
+            .FirstOrDefault();
+    }
+
+    private static IEnumerable<InterfaceAddress> PlacesOf(IpResource vip, IReadOnlyList<InterfaceAddress> own)
+    {
+        var address = IPAddress.Parse(vip.Address);
+        var neighbours = own.Where(one => one.Interface == vip.Interface || (one.Interface != "lo" && one.Network().Contains(address)));
+        return neighbours.Select(one => new InterfaceAddress(one.Interface, address, PrefixLength: 0));
+    }
+
+    private static bool IsServing(ClusterView view) => view.HasQuorum
+        && view.Groups.Where(group => group.IsWanted).All(group => group.Reports.Any(on => on.Report.State == GroupState.Started));
+
+    private static string Names(IEnumerable<string> nodes) => string.Join(", ", nodes);
+
+    private static void Print(IEnumerable<string> lines) =>
+        Console.Out.Write(string.Concat(lines.Select(line => Terminal.Safe(line) + "\n")));
+
+    private int AwaitService(string node, bool isOnlyNode)
+    {
+        var accepted = new HashSet<string>(StringComparer.Ordinal);
+        var view = ActionWatch.Look(state, skipped: []).View;
+        var isServing = Polling.Until(Advance, LongestWait, TimeSpan.FromMilliseconds(500));
+        if (!isServing)
+            throw new AgentException($"The votes are given up, but not every group runs. See status. {Wording.Sentence(view.Verdict)}");
+        Print(["Quorum is recovered, and every group runs.", "Before a lost node returns, run \"clusterportal forget-state\" on it."]);
+        return ExitCodes.Ok;
+
+        bool Advance()
+        {
+            view = ActionWatch.Look(state, skipped: []).View;
+            if (isOnlyNode)
+                AcceptOnlyCopies(view.ReportOf(node)!, accepted);
+            return IsServing(view);
+        }
+    }
+
+    /// <summary>The operator has given up what only the lost nodes have. Among several copies, the operator has to choose.</summary>
+    private void AcceptOnlyCopies(NodeReport own, HashSet<string> accepted)
+    {
+        var waiting = (own.Copies ?? []).Select(copy => copy.Resource)
+            .Where(clone => WarningDescriptors.Names(own.Warnings, NodeWarning.NoCurrentCopy, clone));
+        foreach (var clone in waiting.Where(accepted.Add))
+            Console.Out.Write(ControlClient.Ask(state, new(CoordinatedCopies.AcceptVerb, clone)).Text);
+    }
+}
