@@ -1,19 +1,18 @@
 # PostgreSQL with streaming replication, under the pgsqlms agent of resource-agents-paf. See docs/guides/postgresql.md.
 name: postgresql-paf
+quorum: { policy: witness, witness: db3 }    # db3 only votes
 paths:
   - { name: lan, kind: unicast }
   - { name: backup, kind: unicast }    # on another switch
 nodes:
   - { name: db1, roles: [director], addresses: [{ path: lan, address: 192.0.2.11 }, { path: backup, address: 203.0.113.11 }] }
   - { name: db2, roles: [director], addresses: [{ path: lan, address: 192.0.2.12 }, { path: backup, address: 203.0.113.12 }] }
-  - { name: db3, roles: [director], addresses: [{ path: lan, address: 192.0.2.13 }, { path: backup, address: 203.0.113.13 }] }
+  - { name: db3, addresses: [{ path: lan, address: 192.0.2.13 }, { path: backup, address: 203.0.113.13 }] }
 fenceDevices:    # ssl_insecure accepts the self-signed certificate of a BMC
   - { name: db1-power, agent: fence_redfish, nodes: [db1],
       parameters: { ip: 198.51.100.11, username: fence, password: change-me, ssl_insecure: "1" } }
   - { name: db2-power, agent: fence_redfish, nodes: [db2],
       parameters: { ip: 198.51.100.12, username: fence, password: change-me, ssl_insecure: "1" } }
-  - { name: db3-power, agent: fence_redfish, nodes: [db3],
-      parameters: { ip: 198.51.100.13, username: fence, password: change-me, ssl_insecure: "1" } }
 groups:
   - name: servers
     migrationThreshold: 3
@@ -25,6 +24,7 @@ groups:
         clone: true
         promotable: true
         coordinated: true
+        commitAlone: true
         startTimeoutMs: 60000
         stopTimeoutMs: 60000
         monitorIntervalMs: 4000

@@ -3,11 +3,10 @@
 # node after 2 s. A fenced node stays off.
 
 case $target in
-  recording) example=postgresql-paf ;;
-  pgsql) example=postgresql-pgsql ;;
-  *) example=$target ;;
+  recording) example=$here/three-copies.yaml ;;
+  pgsql) example=$here/pgsql.yaml ;;
+  *) example=$here/../../examples/$target.yaml ;;
 esac
-example=$here/../../examples/$example.yaml
 
 manage() { "${manager}_$1" "${@:2}" >>"$lab/commands.log" 2>&1; } # verb, node...
 

@@ -124,7 +124,12 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         return (await disk.LookAtFiles()).FullFolder;
     }
 
-    /// <summary>One standby could take over, and enough others would be left to confirm its commits.</summary>
-    private bool StandbysCouldCommit() => copy.Watch.Reading is { } own && copy.Watch.Copies.ReplicatingCopies > 0
-        && own.Followers.Count(follower => follower.Applied is not null) > own.NeededStandbys;
+    /// <summary>One standby could take over, and may commit alone, or enough others would be left to confirm its commits.</summary>
+    private bool StandbysCouldCommit()
+    {
+        if (copy.Watch.Reading is not { } own || copy.Watch.Copies.ReplicatingCopies == 0)
+            return false;
+        var needed = copy.Host.Patience is null ? own.NeededStandbys : 0;
+        return own.Followers.Count(follower => follower.Applied is not null) > needed;
+    }
 }

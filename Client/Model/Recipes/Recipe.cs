@@ -28,9 +28,6 @@ public abstract class Recipe
 
     public virtual bool OffersFencing => ProtectsData;
 
-    /// <summary>False: the third voter must run the service too.</summary>
-    public virtual bool OffersWitness => true;
-
     public virtual int MaxHosts => 16;
 
     /// <summary>Its VIP is routed, so it asks for the routing daemon.</summary>
@@ -38,12 +35,7 @@ public abstract class Recipe
 
     public virtual IReadOnlyList<ForwardingMethod> ForwardingMethods => Enum.GetValues<ForwardingMethod>();
 
-    public IEnumerable<MachineRole> Roles => Enum.GetValues<MachineRole>().Where(role => role switch
-    {
-        MachineRole.Host => true,
-        MachineRole.Witness => OffersWitness,
-        _ => HasServers,
-    });
+    public IEnumerable<MachineRole> Roles => Enum.GetValues<MachineRole>().Where(role => role != MachineRole.Server || HasServers);
 
     public IReadOnlyList<RecipeField> Fields(RecipeAnswers answers)
     {
@@ -86,8 +78,6 @@ public abstract class Recipe
             return "New_MissingSecond";
         if (Fences(answers) && hosts.Exists(h => h.Bmc.Length == 0))
             return "New_MissingBmc";
-        if (!OffersWitness && hosts.Count < 3)
-            return "New_MissingThird";
         return ProtectsData && agents.Count < 3 ? "New_MissingVoter" : null;
     }
 

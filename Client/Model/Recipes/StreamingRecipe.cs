@@ -20,8 +20,6 @@ public sealed class StreamingRecipe : Recipe
 
     public override bool ProtectsData => true;
 
-    public override bool OffersWitness => false;
-
     protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip, Programs, Settings, Data];
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster) => cluster with
@@ -36,6 +34,7 @@ public sealed class StreamingRecipe : Recipe
         OnEveryMember = true,
         Promotable = true,
         Coordinated = true,
+        CommitAlone = true,
         Parameters = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
             ["bindir"] = answers.Get(Programs),

@@ -91,11 +91,11 @@ internal sealed class SimulatedDatabase
     private void Tick()
     {
         _cluster.Scheduler.After(Interval, Tick);
-        if (Primary is not { IsFull: false } primary || !primary.Machine.Serves(_vip))
+        if (Primary is not { } primary || !primary.Machine.Serves(_vip))
             return;
         if (Clone.Coordinated != true)
         {
-            Acknowledged++;
+            Acknowledged += primary.IsFull ? 0 : 1;
             return;
         }
 
@@ -108,7 +108,7 @@ internal sealed class SimulatedDatabase
 
         AcknowledgeLoneWrites();
         Acknowledged = _acknowledged.Count;
-        if (primary.Log.Count < Acknowledged + 3)
+        if (!primary.IsFull && primary.Log.Count < Acknowledged + 3)
             Write(primary);
     }
 }

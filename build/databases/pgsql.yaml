@@ -1,5 +1,4 @@
-# Experimental: no tested guide sets this example up. See docs/limits.md.
-# PostgreSQL with streaming replication, under the pgsql agent of resource-agents. See docs/guides/postgresql.md.
+# PostgreSQL under the pgsql agent of resource-agents, as an import from Pacemaker can have it.
 name: postgresql-pgsql
 quorum: { policy: witness, witness: db3 }    # this agent keeps only one standby synchronous
 paths:
