@@ -13,8 +13,11 @@ soak_databases() { # agent or "all", faults, seed
   for agent in $agents; do
     step "$agent"
     case $agent in
-      pgsqlms) soak_ledger postgresql "${2:-50}" "${3:-1}" ;;
-      redis) soak_ledger redis "${2:-20}" "${3:-1}" ;;
+      pgsqlms)
+        soak_ledger postgresql "${2:-50}" "${3:-1}" guides/postgresql.md --until 'Add a third copy'
+        soak_ledger postgresql "${2:-20}" "${3:-1}" postgresql-three-copies.md
+        ;;
+      redis) soak_ledger redis "${2:-20}" "${3:-1}" guides/redis.md ;;
       *)
         install_for_databases
         if [ -z "${CLUSTERPORTAL_AGENT:-}" ]; then check_sdk && publish_agent; fi
@@ -26,9 +29,9 @@ soak_databases() { # agent or "all", faults, seed
   rm -rf "$logs"
 }
 
-soak_ledger() { # guide, draws, seed
-  test_guides "guides/$1.md" --lab "$1"
-  "$root/build/ledger/run" "$1" "$@" </dev/null || fail "The lab still runs. To remove it: build/guide down $1"
+soak_ledger() { # database, draws, seed, guide, its options
+  test_guides "${@:4}" --lab "$1"
+  "$root/build/ledger/run" "$1" "${@:1:3}" </dev/null || fail "The lab still runs. To remove it: build/guide down $1"
   "$root/build/guide" down "$1"
 }
 

@@ -21,7 +21,7 @@ neglect_site() { # site, pattern
   case $1 in
     pair) guide=("$root/README.md" --until 'Try it beside keepalived') ;;
     lvs) guide=("$root/build/neglect/lvs.md") ;;
-    postgresql) guide=("$root/docs/guides/postgresql.md" --until 'Rehearse a failover') ;;
+    postgresql) guide=("$root/tests/Guides/postgresql-three-copies.md") ;;
   esac
   if ! "$root/build/guide" run "${guide[@]}" --lab "$lab" || ! "$root/build/neglect/run" "$lab" "$@"; then
     fail "The lab still runs. To remove it: build/guide down $lab"

@@ -63,7 +63,7 @@ public static class NodeWarning
     public const string CopyBehind = "copy-behind";
 
     /// <summary>
-    /// A PostgreSQL copy <see href="guides/postgresql.md#get-back-to-three-copies">cannot follow the primary</see>, and stays stopped.
+    /// A PostgreSQL copy <see href="guides/postgresql.md#get-back-to-two-copies">cannot follow the primary</see>, and stays stopped.
     /// </summary>
     public const string CopyNeedsRebuild = "copy-needs-rebuild";
 

@@ -22,6 +22,8 @@ class Administrator:
         self.promoted_by_hand: set[str] = set()
         self.lost: set[int] = set()
         self.given_up: set[int] = set()
+        has_witness = "policy: witness" in self.must(NODES[0], "clusterportal-agent export")
+        self.copies = NODES[:-1] if has_witness else NODES
 
     def run(self, node: str, line: str) -> subprocess.CompletedProcess:
         """The cluster may fence the node at any moment."""
@@ -45,7 +47,7 @@ class Administrator:
 
     def primary_first(self) -> list[str]:
         primary = self.until("there is a primary", self.primary)
-        return sorted(NODES, key=primary.__ne__)
+        return sorted(self.copies, key=primary.__ne__)
 
     def within(self, seconds: int, condition: Callable[[], object]):
         deadline = time.monotonic() + seconds
@@ -102,13 +104,14 @@ class Administrator:
 
     def only_lacks_connections(self, status: str) -> bool:
         """The primary turns the client away, but can commit for the sessions that it has. The manual promises a warning for that."""
-        return ", replicating\n" in status and "too many clients" in self.run("client", f"timeout 5 {self.database.session}").stdout
+        can_commit = ", replicating\n" in status or "[last-copy]" in status
+        return can_commit and "too many clients" in self.run("client", f"timeout 5 {self.database.session}").stdout
 
     def give_up_stray_copy(self, status: str) -> None:
         """The only use of accept-copy: the cluster cannot know that nobody wrote to a copy promoted by hand. It must cost no row."""
         for stray in self.promoted_by_hand:
             offers = re.findall(rf"(db\d) warns: no-current-copy .* only on {stray}\. This copy ends at offset (\d+)", status)
-            if f"db on {stray}: needs rebuild" in status and len(dict(offers)) == len(NODES) - 1:
+            if f"db on {stray}: needs rebuild" in status and len(dict(offers)) == len(self.copies) - 1:
                 node, _ = max(offers, key=lambda offer: int(offer[1]))
                 print(f"    {time.strftime('%T')} accept-copy: {self.run(node, 'clusterportal-agent accept-copy db').stdout.strip()}")
 
@@ -139,7 +142,7 @@ class Administrator:
                 return True
             status = self.status()
             self.follow_remedies(status)
-            return has_written and status.count(", replicating\n") == 2
+            return has_written and status.count(", replicating\n") == len(self.copies) - 1
 
         self.until("service returns", has_recovered)
 

@@ -5,7 +5,7 @@ import time
 from collections.abc import Iterator
 
 from administrator import Administrator
-from faults import FAULTS, blackout, move, site_shutdown
+from faults import FAULTS, NEED_NO_SERVER, blackout, move, site_shutdown
 from mistakes import NEED_A_STANDBY, is_standby
 from page import Failure
 from servers import NODES
@@ -66,6 +66,8 @@ class Draws:
     def can_hit(self, fault, node: str) -> bool:
         if fault in NEED_A_STANDBY or (fault is move and self.mistakes):
             return is_standby(self.admin, node)
+        if node not in self.admin.copies:
+            return fault in NEED_NO_SERVER and self.admin.lab.host(node).group.runs()
         return node in self.admin.servers.running
 
     def await_writes_or_remedy(self) -> str:

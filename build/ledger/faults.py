@@ -84,6 +84,20 @@ def dropping(table: str, *matches: str):
     return lasting(f"nft 'table ip {table} {{{{ {chains}}}}}'", f"nft 'add table {table}; delete table {table}'")
 
 
+partition = silencing(dropping("partition", 'iifname "eth*"', 'oifname "eth*"'))
+killed_agent = silencing(lasting("systemctl kill --kill-whom=main --signal=KILL clusterportal-agent"))
+
+
+@contextlib.contextmanager
+def network_pause(admin: Administrator, _: str) -> Iterator[bool]:
+    """A switch reboots. Unlike the other faults, this one ends by itself."""
+    pause = silencing(dropping("pause", 'iifname "eth*"', 'oifname "eth*"'))
+    with contextlib.ExitStack() as stack:
+        has_hit = any([stack.enter_context(pause(admin, node)) for node in NODES])
+        time.sleep(admin.random.uniform(3, 15))
+    yield has_hit
+
+
 crash = stopping(lasting("kill -KILL $(head -n 1 {pid_file})"))
 hang = stopping(lasting("server=$(head -n 1 {pid_file}); kill -STOP $server $(cat /proc/$server/task/$server/children)"))
 standby = stopping(lasting("clusterportal-agent standby --no-wait --yes", "clusterportal-agent online"))
@@ -100,7 +114,9 @@ FAULTS = {
     "standby": standby,
     "blocked replication": blocked_replication,
     "full disk": full_disk,
-    "partition": silencing(dropping("partition", 'iifname "eth*"', 'oifname "eth*"')),
-    "killed agent": silencing(lasting("systemctl kill --kill-whom=main --signal=KILL clusterportal-agent")),
+    "partition": partition,
+    "network pause": network_pause,
+    "killed agent": killed_agent,
     "move": move,
 }
+NEED_NO_SERVER = [power_loss, shutdown, partition, killed_agent]

@@ -55,7 +55,7 @@ def set_up_archiving(admin: Administrator) -> None:
 @contextlib.contextmanager
 def mistyped_everywhere(admin: Administrator, _: str) -> Iterator[bool]:
     with contextlib.ExitStack() as stack:
-        yield any([stack.enter_context(mistyped_setting(admin, node)) for node in NODES])
+        yield any([stack.enter_context(mistyped_setting(admin, node)) for node in admin.copies])
 
 
 @contextlib.contextmanager
@@ -72,7 +72,7 @@ def raised_limit(admin: Administrator, node: str) -> Iterator[bool]:
     admin.restart(node)
     admin.within(20, lambda: admin.shows(rf"db on {node}: secondary, score \d+, replicating"))
     has_hit = admin.run(node, sql("show max_connections")).stdout.strip() == str(higher)
-    with admin.correcting(NODES, raise_limit, named="max_connections"), move(admin, node):
+    with admin.correcting(admin.copies, raise_limit, named="max_connections"), move(admin, node):
         yield has_hit
 
 

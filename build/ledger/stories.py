@@ -146,7 +146,7 @@ def rebuild_is_refused(admin: Administrator, primary: str, first: str, _: str) -
 @contextlib.contextmanager
 def no_server_stops(admin: Administrator) -> Iterator[None]:
     def processes() -> list[str]:
-        return [admin.must(node, f"head -n 1 {admin.database.pid_file}") for node in NODES]
+        return [admin.must(node, f"head -n 1 {admin.database.pid_file}") for node in admin.copies]
 
     before = processes()
     yield

@@ -96,11 +96,13 @@ public sealed class RecipeTests : Circuit
     }
 
     [Fact]
-    public void A_witness_does_not_replace_the_third_node_of_replicated_PostgreSQL()
+    public void Replicated_PostgreSQL_takes_a_witness_and_lets_its_primary_commit_alone()
     {
         var answers = Answered(new DatabaseRecipe());
-        Assert.Equal("New_MissingThird", new StreamingRecipe().Missing(answers));
-        Assert.Null(new StreamingRecipe().Build(answers).Quorum.Witness);
+        Assert.Null(new StreamingRecipe().Missing(answers));
+        var topology = new StreamingRecipe().Build(answers);
+        Assert.NotNull(topology.Quorum.Witness);
+        Assert.True(topology.Groups[0].Resources is [OcfResource { CommitAlone: true }]);
     }
 
     [Fact]

@@ -1,0 +1,63 @@
+"""The fixed stories of a cluster with two copies, a witness, and a primary that may commit alone."""
+import time
+
+import stories
+from administrator import Administrator
+from faults import blocked_replication, power_loss, standby
+from mistakes import sql
+from page import Failure
+from servers import NODES
+
+LONGEST_PAUSE_SECONDS = 10
+
+
+def commits_resume(admin: Administrator, primary: str, began: float) -> None:
+    admin.await_writes()
+    admin.sees(rf"Only {primary} has the current data")
+    if (pause := admin.client.longest_pause(began)) > LONGEST_PAUSE_SECONDS:
+        raise Failure(f"Commits paused for {pause:.1f} s.")
+
+
+def standby_loses_power(admin: Administrator, primary: str, other: str) -> None:
+    began = time.monotonic()
+    with power_loss(admin, other), blocked_replication(admin, primary):  # fencing switches it on again
+        commits_resume(admin, primary, began)
+
+
+def replication_breaks(admin: Administrator, primary: str, other: str) -> None:
+    began = time.monotonic()
+    with blocked_replication(admin, other):
+        commits_resume(admin, primary, began)
+
+
+def standby_leaves(admin: Administrator, primary: str, other: str) -> None:
+    began = time.monotonic()
+    with standby(admin, other):
+        commits_resume(admin, primary, began)
+
+
+def lone_primary_leaves(admin: Administrator, primary: str, other: str) -> None:
+    with blocked_replication(admin, other):
+        admin.await_writes(50)
+        admin.must(primary, "systemctl stop clusterportal-agent")
+    admin.sees(rf"no-current-copy .* only on {primary}")
+    admin.must(primary, "systemctl start clusterportal-agent")
+
+
+def setting_is_cleared_by_hand(admin: Administrator, primary: str, _: str) -> None:
+    with stories.no_server_stops(admin):
+        admin.must(primary, sql("alter system set synchronous_standby_names = ''", "select pg_reload_conf()"))
+        admin.until("it is restored", lambda: "ANY 1" in admin.must(primary, sql("show synchronous_standby_names")), 30)
+
+
+def last_node_recovers(admin: Administrator, primary: str, other: str) -> None:
+    with power_loss(admin, NODES[-1]):
+        admin.sees(rf"The service stops if one more of {', '.join(admin.copies)} is lost")
+        with power_loss(admin, primary):
+            admin.until("recover succeeds", lambda: admin.run(other, "clusterportal-agent recover --yes").returncode == 0)
+            admin.await_writes()
+    admin.sees("3 of 3 votes")
+
+
+STORIES = [standby_loses_power, replication_breaks, standby_leaves, lone_primary_leaves, setting_is_cleared_by_hand,
+           stories.primary_loses_power, stories.primary_crashes, stories.primary_hangs, stories.disk_fills_up, last_node_recovers]
