@@ -20,7 +20,7 @@ public sealed class RecoveryTests : IDisposable
     {
         Assert.Contains("which is enough", RefusalAfterSilence());
         _cluster.PowerOff(1, 3);
-        _cluster.WaitForOwner(0);
+        _cluster.WaitForStatus(2, "WITHOUT quorum");
         Assert.Contains("split-brain): a, c.", RefusalAfterSilence());
 
         Assert.Contains("every group runs", _cluster.Command(2, "recover --yes"));
