@@ -24,7 +24,8 @@ public sealed class DatabaseStatusTests
     [Fact]
     public void One_full_disk_is_one_problem_with_one_remedy()
     {
-        var view = After("the database disk of host1 fills up; after 40 s");
+        var view = After("the database of host2 lags by 1 rows; the database of host3 lags by 1 rows; after 1 s; "
+            + "the database disk of host1 fills up; after 40 s");
 
         Assert.Equal("Condition db of servers fails on host1: the disk of /data is full", Warnings(view));
         Assert.Equal("Free some space on that disk of host1. The cluster then tries the copy again.", view.Problems[0].Remedy.Message);
