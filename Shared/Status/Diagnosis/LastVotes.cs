@@ -66,5 +66,6 @@ internal sealed class LastVotes
 
     private bool IsMajority(IEnumerable<string> nodes) => 2 * VotesOf(nodes) > Total;
 
-    private int VotesOf(IEnumerable<string> nodes) => _topology.Nodes.IntersectBy(nodes, node => node.Name).Sum(node => node.Votes);
+    private int VotesOf(IEnumerable<string> nodes) =>
+        _topology.Nodes.IntersectBy(nodes, node => node.Name, StringComparer.Ordinal).Sum(node => node.Votes);
 }
