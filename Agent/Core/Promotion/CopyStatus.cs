@@ -36,7 +36,7 @@ public sealed class CopyStatus
             _ => false,
         },
         NeededStandbys = Watch.Reading?.NeededStandbys is > 0 and var needed ? needed : null,
-        Asynchronous = _copy.IsPrimary && Watch.Reading is { IsPrimary: true, IsInMemory: false, NeededStandbys: 0 } && !IsAlone ? true : null,
+        Asynchronous = WaitsForNoStandby && !IsAlone ? true : null,
         Alone = IsAlone ? true : null,
     };
 
@@ -74,6 +74,8 @@ public sealed class CopyStatus
 
     /// <value>After a promotion the standbys need a moment to connect, and Redis refuses writes until then.</value>
     private bool AwaitsStandbys => !Watch.IsUnwell && Watch.Reading?.ReadyStandbys < Watch.Reading?.NeededStandbys;
+
+    private bool WaitsForNoStandby => _copy.IsPrimary && Watch.Reading is { IsPrimary: true, IsInMemory: false, NeededStandbys: 0 };
 
     private bool IsAlone => _copy.IsPrimary && Watch.Copies.IsAlone(_copy.Session.Node);
 
