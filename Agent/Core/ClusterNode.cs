@@ -238,6 +238,17 @@ public sealed partial class ClusterNode
 
     private void EvaluateNow() => _evaluateAt = _fixedTimerAt = _step.Now;
 
+    private void TakeCommand(NodeInput input)
+    {
+        switch (input)
+        {
+            case StandbyChanged standby: SetStandby(standby); break;
+            case MoveRequested move: RequestMove(move.Group, move.Target); break;
+            case VotersLost lost: Recover(lost.Nodes); break;
+            default: break;
+        }
+    }
+
     /// <summary>The confirmations come with the new rule, because fencing might switch a lost node on again.</summary>
     private void Recover(IReadOnlyList<string> lost)
     {
@@ -258,10 +269,8 @@ public sealed partial class ClusterNode
                 _unneededMargin = filter.IsComplete ? LeaseMath.TimerAllowance : TimeSpan.Zero;
                 break;
             case FilterExpired: LoseLease(StopReason.FilterExpired); break;
-            case StandbyChanged standby: SetStandby(standby); break;
-            case MoveRequested move: RequestMove(move.Group, move.Target); break;
+            case StandbyChanged or MoveRequested or VotersLost: TakeCommand(input); break;
             case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
-            case VotersLost lost: Recover(lost.Nodes); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
             case LinksChanged links: _listening.Take(links); break;
             case ExclusionNotice notice: _dismissal.Take(notice, serves: _groups.Table.Running > 0); break;

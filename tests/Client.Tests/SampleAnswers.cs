@@ -8,8 +8,6 @@ internal static class SampleAnswers
     public static RecipeAnswers Answered(Recipe recipe, ForwardingMethod forwarding = ForwardingMethod.Gate, bool servers = true)
     {
         var answers = new RecipeAnswers { Name = "test", Forwarding = forwarding, SecondPath = SecondPath.Network };
-        if (!recipe.OffersWitness)
-            answers.Machines.Add(new(MachineRole.Host));
         foreach (var (i, machine) in answers.Machines.Where(machine => servers || !machine.IsServer).Index())
         {
             machine.Name = $"n{i}";
