@@ -19,7 +19,7 @@ internal sealed record Exemption(string Name, string Limit)
     public static readonly Exemption SplitBrain = new("two owners in a partition where one vote is enough", "allow split-brain");
 
     public static readonly Exemption BareInterface = new(
-        "a hung or dead owner answered on an interface without tc filters", "appears or loses its tc filters");
+        "a hung or dead owner answered on an interface without tc filters", "appears or loses its eBPF programs");
 
     public static readonly Exemption SlowMerge = new(
         "two owners in a pair, while heartbeats were lost or their group was changing", "keeps both owners while");

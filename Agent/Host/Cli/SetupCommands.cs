@@ -8,10 +8,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Client.Shell.Edits;
-using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Verbs;
-using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -27,51 +24,16 @@ internal sealed class SetupCommands
 
     public Command Init(TimeProvider time)
     {
-        var vip = new Option<string[]>("--vip") { Description = "A VIP, such as 192.0.2.100/24. Can be repeated." };
-        var peer = new Option<string[]>("--peer")
-        {
-            Description = "Another node, such as lb2=192.0.2.12, or a name that resolves. Can be repeated.",
-            HelpName = "name=address",
-        };
-        var check = new Option<string?>("--check")
-        {
-            Description = "A URL that must answer on the VIP's node, such as http://127.0.0.1/health or dns://127.0.0.1/example.net. "
-                + "With --port, it is the check of the real servers, such as /health.",
-            HelpName = "url",
-        };
-        var service = new ServiceOptions();
-        var name = new Option<string?>("--name") { Description = "The cluster's name. Default: this node's." };
-        var file = new Option<string?>("--file", "-f") { Description = "A topology in YAML or JSON, instead of the other flags." };
-        var import = new Option<string[]>("--import")
-        {
-            Description = "A file or folder of keepalived or Pacemaker, instead of --vip.",
-            HelpName = "path",
-        };
-        var answer = new Option<string[]>("--answer") { Description = "A value that the import lacks.", HelpName = "key=value" };
-        var command = new Command("init", "Create a cluster that needs no portal, and start its first node here.")
-        {
-            vip, peer, check, service.Port, service.Servers, service.Forwarding, service.Scheduler,
-            name, file, import, answer, Flags.Allow, Flags.Yes, _node, _replace, _directory,
-        };
+        var options = new InitOptions();
+        var command = new Command("init", "Create a cluster that needs no portal, and start its first node here.");
+        foreach (var option in options.All.Concat([Flags.Allow, Flags.Yes, _node, _replace, _directory]))
+            command.Add(option);
         command.SetAction(async (parsed, cancel) =>
         {
-            var (state, node) = (Unused(parsed), parsed.GetValue(_node) ?? Environment.MachineName);
-            var first = new FirstTopology(parsed.GetValue(name) ?? node, node, parsed.GetValue(peer) ?? [], Console.Out);
-            var isBalancer = Has(service.Port, service.Servers, service.Forwarding, service.Scheduler);
-            if (isBalancer && !(Has(vip) && Has(service.Port) && Has(service.Servers)))
-                throw new AgentException("A load balancer needs --vip, --port and --server.", ExitCodes.Usage);
-            var written = parsed.GetValue(file) is { } path && !Has(vip, peer, check, name, import, answer)
-                ? new TopologyFile(path, TopologyInput.ReadText(path)) : null;
-            var topology = TopologyInput.Validate(
-                written is not null ? TopologyInput.Read(written).Written
-                : Has(vip) && !Has(file, import, answer) ? OfFlags()
-                : Has(import) && !Has(file, vip, check) ? first.OfImport(
-                    CheckConfigCommand.Files(parsed.GetValue(import)!), CheckConfigCommand.Answers(parsed.GetValue(answer) ?? []),
-                    isObserving: Predecessor.Find().Exists(found => found.Program == PredecessorProcess.Keepalived))
-                : throw new AgentException("Give --vip, or --import and --peer, or only -f FILE.", ExitCodes.Usage),
-                written, first.Said, Console.Out);
-            node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
-            if (!Has(import))
+            var state = Unused(parsed);
+            var topology = options.Read(parsed, parsed.GetValue(_node) ?? Environment.MachineName);
+            var node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
+            if (!options.Imports(parsed))
                 await FirstTrial.RunAsync(topology, node, Approval.Of(parsed, time, cancel), Console.Out);
             WarnOfSplitBrain(topology);
             Start(state, JoinSecret.ForNew(topology), node);
@@ -80,17 +42,6 @@ internal sealed class SetupCommands
                 Console.WriteLine("\"clusterportal host-setup HOST\" prints what each director and real server still needs.");
             PrintHowToJoin(state, topology, node);
             return ExitCodes.Ok;
-
-            ClusterTopology OfFlags()
-            {
-                if (!isBalancer)
-                    return first.OfFlags(parsed.GetValue(vip)!, parsed.GetValue(check));
-                var draft = Draft.Of(first.OfFlags(parsed.GetValue(vip)!, check: null));
-                service.AddTo(draft, parsed, new() { Address = draft.Vips().First().Text("address"), Check = parsed.GetValue(check) });
-                return TopologyInput.ReadEdited(draft.Document.ToJsonString());
-            }
-
-            bool Has(params Option[] options) => options.Any(option => parsed.GetResult(option) is { Implicit: false });
         });
         return command;
     }

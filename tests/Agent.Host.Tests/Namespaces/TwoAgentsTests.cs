@@ -65,7 +65,12 @@ public sealed class TwoAgentsTests : IDisposable
         const string listen = "import socket, sys; s = socket.socket(socket.AF_UNIX); s.bind('\\0clusterportal-filter/0:0:0/0'); "
             + "s.listen(); print(flush=True); sys.stdin.read()";
         string[] asNobody = ["netns", "exec", _first.Network.Host(1), "setpriv", "--reuid", "65534", "/usr/bin/python3", "-c", listen];
-        var start = new ProcessStartInfo("ip", asNobody) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("ip", asNobody)
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
         using var squatter = Process.Start(start)!;
         Assert.NotNull(squatter.StandardOutput.ReadLine());
         using var thread = new NamespaceThread(_first.Network.Host(1));
