@@ -27,8 +27,8 @@ internal sealed class WitnessTrial : IDisposable
     {
         _topology = topology;
         var places = from address in topology.Nodes.First(node => node.Name == topology.Quorum.Witness).Addresses
-                     join path in topology.Paths on address.Path equals path.Name
-                     where path.Kind == PathKind.Unicast
+                     from path in topology.Paths
+                     where path.Name == address.Path && path.Kind == PathKind.Unicast
                      select new IPEndPoint(IPAddress.Parse(address.Address), path.Port);
         _places = [.. places.Distinct()];
         _places.ForEach(place => Listen(secret, place));
