@@ -70,7 +70,7 @@ public sealed class CommandTreeTests : IDisposable
     private static List<string> Everyday() =>
     [
         .. HelpPage.Short().SkipWhile(line => line != "Look at the cluster:").TakeWhile(line => line != "Examples:")
-            .Select(line => Regex.Match(line, "^  ([a-z-]+)  ", RegexOptions.None, Wait.Patience).Groups[1].Value).Where(n => n.Length > 0),
+            .Select(line => Regex.Match(line, "(?<=^  )[a-z-]+(?=  )", RegexOptions.None, Wait.Patience).Value).Where(n => n.Length > 0),
     ];
 
     private static IEnumerable<string> Facts(Command command, string parent)

@@ -65,7 +65,7 @@ internal sealed class EditedCluster(string yaml) : IEditTarget
         var draft = await DraftAsync();
         edit(draft);
         var (meant, missing) = TopologySecrets.Restore(CanonicalJson.Read(draft.Document.ToJsonString()), Topology);
-        Assert.Empty(missing.Concat(TopologyRules.CheckChange(meant, Topology)).Where(problem => problem.Severity == "error"));
+        Assert.DoesNotContain(missing.Concat(TopologyRules.CheckChange(meant, Topology)), problem => problem.Severity == "error");
         Topology = meant;
         NextSteps = draft.NextSteps;
     }
