@@ -24,15 +24,15 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("wachdog = /dev/secret", "one of the keys")]
-    [InlineData("secret", "one of the keys")]
-    [InlineData("portal = secret.example", "such as https://")]
-    [InlineData("proxy = socks5://ada:secret@proxy", "such as http://")]
-    [InlineData("ca-file = secret.pem", "such as /etc/")]
-    [InlineData("metrics = secret.example:9469", "such as 192.0.2.11:9469")]
+    [InlineData("wachdog = /dev/hunter2", "one of the keys")]
+    [InlineData("hunter2", "one of the keys")]
+    [InlineData("portal = hunter2.example", "such as https://")]
+    [InlineData("proxy = socks5://ada:hunter2@proxy", "such as http://")]
+    [InlineData("ca-file = hunter2.pem", "such as /etc/")]
+    [InlineData("metrics = hunter2.example:9469", "such as 192.0.2.11:9469")]
     [InlineData("metrics = 9469", "such as 192.0.2.11:9469")]
     [InlineData("metrics = 192.0.2.11", "such as 192.0.2.11:9469")]
-    [InlineData("probe-vips = secret", "such as no")]
+    [InlineData("probe-vips = hunter2", "such as no")]
     [InlineData("watchdog-seconds = 1", "from 2 to 3600")]
     public void A_bad_line_is_named_with_its_remedy_and_the_others_apply(string line, string remedy)
     {
@@ -41,7 +41,7 @@ public sealed class AgentSettingsTests : IDisposable
         var problem = Assert.Single(settings.Problems).ToString();
         Assert.StartsWith($"{_file}, line 2 is ignored: ", problem);
         Assert.Contains(remedy, problem);
-        Assert.DoesNotContain("secret", problem);
+        Assert.DoesNotContain("hunter2", problem);
         Assert.Equal(("/dev/watchdog", 10), (settings.Watchdog, settings.WatchdogSeconds));
     }
 

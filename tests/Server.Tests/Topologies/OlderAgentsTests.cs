@@ -42,13 +42,16 @@ public sealed class OlderAgentsTests
     [Fact]
     public void A_replicated_database_waits_for_the_last_agent_without_attributes()
     {
-        var after = Examples.Read("postgresql-paf");
+        var example = Examples.Read("postgresql-paf");
+        var servers = example.Groups[0] with { Resources = [(OcfResource)example.Groups[0].Resources[0] with { CommitAlone = null }] };
+        var after = example with { Groups = [servers, example.Groups[1]] };
         var before = after with { Groups = [] };
         var current = after.Nodes.Aggregate(Pictures.Healthy(before, "db1"),
             (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.4.0", MaxGroups = 255, Observations = [] }));
         var mixed = current.With("db2", report => report with { AgentVersion = "0.3.0", Observations = null });
         Assert.Null(OlderAgents.Refusal(before, after, current));
         Assert.Matches("cannot read .*coordinated. Upgrade db2 first", OlderAgents.Refusal(before, after, mixed)?.Message);
+        Assert.Contains("0.7.0 cannot read commitAlone", OlderAgents.Refusal(after, example, current)?.Message);
     }
 
     [Fact]
