@@ -30,7 +30,7 @@ public sealed class ManualQuestionTests
     [InlineData("guides/floating-ip#change", "change the priority")]
     [InlineData("load-balancing#", "client IP address", "idle timeout")]
     [InlineData("everyday#remove-a-node", "delete a node")]
-    [InlineData("everyday#add-a-user", "How do I reset a password?")]
+    [InlineData("security#add-a-user", "How do I reset a password?")]
     [InlineData("changes#", "undo a change")]
     [InlineData("guides/backup#back-up", "backup the portal")]
     [InlineData("everyday#sorry-server", "sorry server", "How do I show a maintenance page?")]
