@@ -52,6 +52,7 @@ public static class ManualMoves
         ("agent", "inspect-load-balancing") => "cli#act-on-real-servers",
         ("agent", "rehearse-and-measure-faults") => "cli#predict-and-rehearse-faults",
         ("agent", "for-other-programs-to-call") => "cli#for-probes-and-other-programs",
+        ("changes", "in-the-dashboard") or ("dashboard", "change-the-configuration") => "dashboard#run-a-cluster",
         ("cli", "follow-an-operation" or "manage-access") => "cli#use-a-portal",
         ("dev/measurements", "many-vips") => "figures#many-vips-and-routed-vips",
         ("guides/lvs", "add-a-real-server-without-an-agent") => "guides/lvs#direct-routing-dr",

@@ -58,7 +58,6 @@ public sealed partial class ReferenceTests
         ["metrics", "portal"] => MetricReference.Portal(),
         ["metrics", "node"] => MetricReference.Node(),
         ["metrics", "agent"] => MetricReference.AgentOnly(),
-        ["alert-rules"] => AlertRuleReference.Write(),
         _ => throw new ArgumentException($"Nothing generates \"{string.Join(' ', words)}\".", nameof(words)),
     };
 
