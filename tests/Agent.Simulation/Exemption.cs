@@ -1,7 +1,7 @@
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>A reason for which a check accepts what it would otherwise report.</summary>
-/// <param name="Limit">Words of the sentence in docs/limits.md that tells users so.</param>
+/// <param name="Limit">Words of the sentence that says so, in docs/limits.md or under "Further limits" in docs/dev/protocol.md.</param>
 internal sealed record Exemption(string Name, string Limit)
 {
     public static readonly Exemption SecondQuorum = new(

@@ -8,11 +8,15 @@ public sealed class ExemptionTests
     [Fact]
     public void The_manual_states_every_limit_that_the_simulator_excuses()
     {
-        var limits = string.Join(' ', File.ReadLines(Path.Combine(Folder(), "../../../docs/limits.md")).Select(line => line.Trim()));
+        var further = Text("dev/protocol.md").Split(" ## Further limits ")[1].Split(" ## ")[0];
+        var limits = Text("limits.md") + further;
 
         Assert.NotEmpty(Exemptions.All);
         Assert.All(Exemptions.All, exemption => Assert.Contains(exemption.Limit, limits, StringComparison.Ordinal));
     }
+
+    private static string Text(string page) =>
+        string.Join(' ', File.ReadLines(Path.Combine(Folder(), "../../../docs", page)).Select(line => line.Trim()));
 
     private static string Folder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
 }

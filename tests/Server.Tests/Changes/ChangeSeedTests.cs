@@ -38,9 +38,12 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     [Fact]
     public void Every_exemption_is_a_stated_limit()
     {
-        var limits = new ManualPage("docs/limits.md").Text.Replace("\n  ", " ", StringComparison.Ordinal).Split("\n## ")
-            .Single(section => section.StartsWith("Plans and placement", StringComparison.Ordinal));
+        var limits = Section("docs/limits.md", "Plans and placement") + Section("docs/dev/protocol.md", "Further limits");
         Assert.All(Exemption.All, exemption => Assert.Contains(exemption.Limit, limits, StringComparison.Ordinal));
+
+        static string Section(string page, string heading) =>
+            new ManualPage(page).Text.Replace("\n  ", " ", StringComparison.Ordinal).Split("\n## ")
+                .Single(section => section.StartsWith(heading, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -1,7 +1,7 @@
 namespace ClusterPortal.Server.Tests.Changes;
 
 /// <summary>Something that a run tolerates or does not try.</summary>
-/// <param name="Limit">The words under "Plans and placement" in docs/limits.md that tell users of it.</param>
+/// <param name="Limit">Its words under "Plans and placement" in docs/limits.md, or "Further limits" in docs/dev/protocol.md.</param>
 internal sealed record Exemption(string Name, string Limit)
 {
     public static readonly Exemption FencedInRollback = new("a caveat's node is fenced in a rollback", "a rollback would fence a node");
