@@ -19,7 +19,7 @@ soak_standbys() { # site or "all", pattern of the faults' names
 neglect_site() { # site, pattern
   local lab=neglect-$1 guide
   case $1 in
-    pair) guide=("$root/README.md" --until 'Try it beside keepalived') ;;
+    pair) guide=("$root/docs/guides/pair.md" --until 'Rehearse a failover') ;;
     lvs) guide=("$root/build/neglect/lvs.md") ;;
     postgresql) guide=("$root/tests/Guides/postgresql-three-copies.md") ;;
   esac

@@ -173,7 +173,7 @@ public static class NodeWarning
     public const string StateDamaged = "state-damaged";
 
     /// <summary>
-    /// <see href="guides/pair.md#edit-while-a-node-is-away">Without a portal</see>, an edit has lost to one from the other side of a
+    /// <see href="everyday.md#edit-while-a-node-is-away">Without a portal</see>, an edit has lost to one from the other side of a
     /// split. The warning names its revision and the lost changes.
     /// </summary>
     public const string RevisionReplaced = "revision-replaced";

@@ -263,7 +263,7 @@ public static class ProblemCode
     public const string NodeUnchecked = "node-unchecked";
 
     /// <summary>A <c>move</c> has pinned it. It is a warning while its release would move the group.</summary>
-    /// <manual severity="warning, info" subject="group" details="everyday.md#move-a-group-and-release-it"/>
+    /// <manual severity="warning, info" subject="group" details="guides/floating-ip.md#move-the-vip-by-hand"/>
     public const string GroupPinned = "group-pinned";
 
     /// <summary>

@@ -7,17 +7,17 @@ namespace ClusterPortal.Journey.Tests;
 public sealed class PairGuideTests(ITestOutputHelper output)
 {
     [Fact]
-    public void The_pair_of_the_readme_serves()
+    public void The_quick_start_works_as_written()
     {
-        using var lab = new GuideLab("README.md", output);
+        using var lab = new GuideLab("docs/guides/pair.md", output);
         lab.Follow("--rocky", "lb2");
     }
 
     /// <summary>The witness installs the portal's .rpm, and adopts the pair. The tutorial installs the .deb.</summary>
     [Fact]
-    public void The_guide_works_as_written()
+    public void The_pair_is_monitored_patched_changed_and_adopted()
     {
-        using var lab = new GuideLab("docs/guides/pair.md", output);
+        using var lab = new GuideLab("tests/Guides/pair-tasks.md", output);
         lab.Follow("--rocky", "lb1,lb3,witness");
     }
 }

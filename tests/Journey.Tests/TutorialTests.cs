@@ -8,11 +8,11 @@ public sealed class TutorialTests(ITestOutputHelper output)
 {
     private const string Cluster = "floating-ip";
 
-    /// <summary>The watchdog needs guests, so it is left to <c>./portal test tutorial.md</c>.</summary>
+    /// <summary>LVS and the watchdog need guests, so they are left to <c>./portal test tutorial.md</c>.</summary>
     [Fact]
-    public async Task The_tutorial_works_as_written_and_so_does_the_installed_dashboard()
+    public async Task The_portal_of_the_tutorial_installs_a_cluster_and_serves_its_dashboard()
     {
-        using var lab = new GuideLab("docs/tutorial.md", output);
+        using var lab = new GuideLab("tests/Guides/three-voters.md", output);
         lab.Follow("--rocky", "node2", "--until", "Create the cluster");
         using var forward = lab.Open("forward", "portal", "5443");
         using var adminLink = lab.Open("sh", "portal", "clusterportal-server admin-link");

@@ -10,14 +10,14 @@ public sealed class WatchGuideTests(ITestOutputHelper output) : IDisposable
     private const string Portal = "https://192.0.2.5:5443";
     private const string File = "/etc/keepalived/keepalived.conf";
 
-    private readonly GuideLab _lab = new("docs/guides/watch.md", output);
+    private readonly GuideLab _lab = new("tests/Guides/watch-keepalived.md", output);
 
     public void Dispose() => _lab.Dispose();
 
     [Fact]
     public async Task Two_pastes_show_keepalived_and_its_faults_and_the_take_over_loses_no_request()
     {
-        _lab.Follow("--until", "Run one command on each machine");
+        _lab.Follow("--until", "The machines add themselves");
         using var forward = _lab.Open("forward", "portal", "5443");
         var origin = "https://" + forward.WaitFor(@"127\S+(?=\s)");
         using var adminLink = _lab.Open("sh", "portal", "clusterportal-server admin-link");

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Standalone;
 
-/// <summary>"Edit while a node is away" in docs/guides/pair.md.</summary>
+/// <summary>"Edit while a node is away" in docs/everyday.md.</summary>
 public sealed class ForkedEditTests
 {
     [RootFact]

@@ -1,6 +1,6 @@
 namespace ClusterPortal.Agent.Host.Tests.Standalone;
 
-/// <summary>"Replace a node" in docs/guides/pair.md.</summary>
+/// <summary>"Replace a node with one of another name" in docs/guides/backup.md.</summary>
 [Trait("Suite", "soak")]
 public sealed class MemberReplacementTests
 {

@@ -77,7 +77,7 @@ internal sealed record TruthSite(string Name, int Nodes, Func<TruthCluster, Clus
         return Read(cluster.Command(1, "export"));
     }
 
-    /// <summary>The keepalived.conf of docs/guides/pair.md, without nopreempt.</summary>
+    /// <summary>A keepalived.conf like the pair of docs/guides/pair.md, without nopreempt.</summary>
     private static ClusterTopology Import(TruthCluster cluster, string url)
     {
         File.WriteAllText(cluster.PathOf("keepalived.conf"), $$"""

@@ -90,20 +90,31 @@ public sealed class PartEditTests
         Assert.Equal("192.0.2.12", Assert.IsType<HttpCondition>(Assert.Single(cluster.Topology.Groups[0].Conditions!)).Address);
     }
 
+    [Theory]
+    [InlineData("docs/everyday.md")]
+    [InlineData("docs/guides/floating-ip.md")]
+    public async Task The_tasks_fit_the_pair(string page) =>
+        await AssertEachEditChangesAsync(await EditedCluster.PairAfterAsync("add node lb3=192.0.2.13"), page);
+
     [Fact]
-    public async Task The_everyday_tasks_fit_the_demo()
+    public async Task The_lvs_tasks_fit_the_cluster_of_the_quick_start()
+    {
+        var cluster = new EditedCluster(new ManualPage("examples/lvs-dr.yaml").Text);
+        await cluster.RunAsync("add service db --port 3306");
+        await AssertEachEditChangesAsync(cluster, "docs/guides/lvs-tasks.md");
+    }
+
+    private static async Task AssertEachEditChangesAsync(EditedCluster cluster, string page)
     {
         const string program = "clusterportal ";
-        var demo = new EditedCluster(await File.ReadAllTextAsync(Path.Combine(ManualPage.Root, "build/demo/topology.yaml")));
-        await demo.RunAsync("add service db --port 3306");
-        var lines = new ManualPage("docs/everyday.md").Text.Split('\n').Select(line => line.Trim())
+        var lines = new ManualPage(page).Text.Split('\n').Select(line => line.Trim())
             .Where(line => line.Split(' ') is ["clusterportal", "add" or "remove", ..]).ToList();
         Assert.NotEmpty(lines);
         foreach (var line in lines)
         {
-            var before = demo.Sparse;
-            await demo.RunAsync(line[program.Length..]);
-            Assert.NotEqual(before, demo.Sparse, StringComparer.Ordinal);
+            var before = cluster.Sparse;
+            await cluster.RunAsync(line[program.Length..]);
+            Assert.NotEqual(before, cluster.Sparse, StringComparer.Ordinal);
         }
     }
 

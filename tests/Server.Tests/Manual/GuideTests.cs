@@ -50,6 +50,8 @@ public sealed partial class GuideTests
     [InlineData("README.md", "README.zh-Hans.md")]
     [InlineData("docs/tutorial.md", "docs/zh-Hans/tutorial.md")]
     [InlineData("docs/guides/floating-ip.md", "docs/zh-Hans/guides/floating-ip.md")]
+    [InlineData("docs/everyday.md", "docs/zh-Hans/everyday.md")]
+    [InlineData("docs/guides/watch.md", "docs/zh-Hans/guides/watch.md")]
     [InlineData("docs/guides/pair.md", "docs/zh-Hans/guides/pair.md")]
     [InlineData("docs/guides/lvs.md", "docs/zh-Hans/guides/lvs.md")]
     [InlineData("docs/guides/keepalived.md", "docs/zh-Hans/guides/keepalived.md")]
