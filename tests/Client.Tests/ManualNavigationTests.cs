@@ -84,6 +84,7 @@ public sealed class ManualNavigationTests : Circuit
     [InlineData("everyday#move-a-group-and-release-it", "guides/floating-ip#move-the-vip-by-hand")]
     [InlineData("everyday#add-change-or-remove-a-vip", "guides/floating-ip#add-a-vip")]
     [InlineData("guides/pair#add-a-witness", "everyday#add-a-witness")]
+    [InlineData("zh-Hans/guides/pair#添加见证节点", "zh-Hans/everyday#添加见证节点")]
     [InlineData("guides/pair#monitor-it", "everyday#monitor-a-cluster-without-a-portal")]
     [InlineData("guides/pair#if-the-two-lose-contact", "troubleshooting#split-brain-both-nodes-have-the-vip")]
     [InlineData("guides/lvs#keep-idle-connections", "load-balancing#idle-timeouts")]

@@ -60,7 +60,7 @@ public sealed class ManualTests
         Assert.All(buttons, button => Assert.Equal(label, button.TextContent));
         Assert.Contains(copied, text => text.Split('\n') is ["cat >> /etc/haproxy/haproxy.cfg <<EOF", .., "EOF"]);
         Assert.All(copied, text => Assert.DoesNotMatch(@"lb1# |verdict  |\\$", text));
-        Assert.Contains(page.QuerySelectorAll("pre em"), action => action.TextContent == "(reboot lb1)\n");
+        Assert.Contains(page.QuerySelectorAll("pre em"), action => action.TextContent == "(power off lb1)\n");
         Assert.Contains(page.QuerySelectorAll("samp"), output => output.TextContent.StartsWith("verdict  ", StringComparison.Ordinal));
     }
 

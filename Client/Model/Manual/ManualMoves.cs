@@ -70,6 +70,7 @@ public static class ManualMoves
         ("guides/pair", "monitor-it" or "rehearse-an-alarm") => "everyday#monitor-a-cluster-without-a-portal",
         ("guides/pair", "patch-the-nodes") => "everyday#patch-and-reboot-each-node",
         ("guides/pair", "add-a-witness" or "add-a-portal") => $"everyday#{anchor}",
+        ("zh-Hans/guides/pair", _) when ManualArticle.Find("zh-Hans/everyday")?.Has(anchor) == true => $"zh-Hans/everyday#{anchor}",
         ("guides/pair", "change-it") => "everyday#change-the-topology",
         ("guides/pair", "replace-keepalived") => "guides/keepalived#replace-keepalived-without-a-portal",
         ("guides/pair", "if-the-two-lose-contact") => "troubleshooting#split-brain-both-nodes-have-the-vip",
