@@ -10,7 +10,7 @@ public static class ManualMoves
         var page = ManualArticle.Find(address);
         if (page is not null && (anchor is "" || page.Has(anchor)))
             return null;
-        if (MergedSection(address, anchor) is { } merged)
+        if ((MovedTask(address, anchor) ?? MergedSection(address, anchor)) is { } merged)
             return $"{ManualFiles.Root}/{merged}";
         var renamed = anchor switch
         {
@@ -43,20 +43,9 @@ public static class ManualMoves
         return Successor(address) is { } successor ? $"{ManualFiles.Root}/{successor}" : null;
     }
 
-    /// <summary>Where the text of a section is now that has lost its own heading.</summary>
-    private static string? MergedSection(string? address, string anchor) => (address, anchor) switch
+    /// <summary>Where a task is taught now that a quick start or another page of tasks used to have.</summary>
+    private static string? MovedTask(string? address, string anchor) => (address, anchor) switch
     {
-        ("agent", _) when ManualArticle.Find("cli")?.Has(anchor) == true => $"cli#{anchor}",
-        ("agent", "look-at-the-cluster") => "cli#look-at-a-cluster",
-        ("agent", "change-a-cluster-without-a-portal") => "cli#change-the-topology",
-        ("agent", "act-on-a-node-or-group") => "cli#act-on-a-node",
-        ("agent", "inspect-load-balancing") => "cli#act-on-real-servers",
-        ("agent", "rehearse-and-measure-faults") => "cli#predict-and-rehearse-faults",
-        ("agent", "for-other-programs-to-call") => "cli#for-probes-and-other-programs",
-        ("api", "availability") => "api#status",
-        ("changes", "in-the-dashboard") or ("dashboard", "change-the-configuration") => "dashboard#run-a-cluster",
-        ("cli", "follow-an-operation" or "manage-access") => "cli#use-a-portal",
-        ("dev/measurements", "many-vips") => "figures#many-vips-and-routed-vips",
         ("everyday", "move-a-group-and-release-it") => "guides/floating-ip#move-the-vip-by-hand",
         ("everyday", "give-a-group-another-preferred-node" or "ban-a-group-from-a-node") =>
             "guides/floating-ip#give-a-group-another-preferred-node-or-ban-it-from-one",
@@ -78,6 +67,23 @@ public static class ManualMoves
         ("guides/lvs", "keep-connections-in-a-failover") => "load-balancing#turn-on-connection-sync",
         ("guides/lvs", "keep-idle-connections") => "load-balancing#idle-timeouts",
         ("guides/lvs", "patch-and-reboot-the-machines") => "everyday#patch-and-reboot-each-node",
+        _ => null,
+    };
+
+    /// <summary>Where the text of a section is now that has lost its own heading.</summary>
+    private static string? MergedSection(string? address, string anchor) => (address, anchor) switch
+    {
+        ("agent", _) when ManualArticle.Find("cli")?.Has(anchor) == true => $"cli#{anchor}",
+        ("agent", "look-at-the-cluster") => "cli#look-at-a-cluster",
+        ("agent", "change-a-cluster-without-a-portal") => "cli#change-the-topology",
+        ("agent", "act-on-a-node-or-group") => "cli#act-on-a-node",
+        ("agent", "inspect-load-balancing") => "cli#act-on-real-servers",
+        ("agent", "rehearse-and-measure-faults") => "cli#predict-and-rehearse-faults",
+        ("agent", "for-other-programs-to-call") => "cli#for-probes-and-other-programs",
+        ("api", "availability") => "api#status",
+        ("changes", "in-the-dashboard") or ("dashboard", "change-the-configuration") => "dashboard#run-a-cluster",
+        ("cli", "follow-an-operation" or "manage-access") => "cli#use-a-portal",
+        ("dev/measurements", "many-vips") => "figures#many-vips-and-routed-vips",
         ("guides/lvs", "add-a-real-server-without-an-agent") => "guides/lvs#direct-routing-dr",
         ("guides/lvs", "set-it-up") => "guides/lvs#create-the-cluster",
         ("guides/lvs-nat" or "guides/lvs-tun", "set-it-up" or "prepare-the-hosts" or "next-steps") => Successor(address),
