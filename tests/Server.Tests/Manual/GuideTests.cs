@@ -7,11 +7,15 @@ public sealed partial class GuideTests
 {
     private static IEnumerable<ManualPage> Guides =>
         ManualPage.All.Where(page => page.Text.Contains("\n<!-- lab\n", StringComparison.Ordinal))
-            .Concat(FollowedSections.Select(page => new ManualPage(page.Key)));
+            .Concat(FollowedSections.Select(page => new ManualPage(page.Key)))
+            .Concat(TestPages);
+
+    private static IEnumerable<ManualPage> TestPages => Directory.GetFiles(Path.Combine(ManualPage.Root, "tests/Guides"))
+        .Select(file => new ManualPage(Path.GetRelativePath(ManualPage.Root, file)));
 
     /// <summary>For each page of the manual, the headings that the tests in tests/Guides name.</summary>
-    private static ILookup<string, string> FollowedSections => Directory.GetFiles(Path.Combine(ManualPage.Root, "tests/Guides"))
-        .SelectMany(file => Follow().Matches(File.ReadAllText(file)))
+    private static ILookup<string, string> FollowedSections => TestPages
+        .SelectMany(page => Follow().Matches(page.Text))
         .ToLookup(match => match.Groups["page"].Value, match => match.Groups["heading"].Value, StringComparer.Ordinal);
 
     [Fact]
