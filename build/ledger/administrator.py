@@ -125,7 +125,7 @@ class Administrator:
         for node in re.findall(r"(db\d) warns: .*then run standby and online", status):
             print(f"    {time.strftime('%T')} the status asks for a restart of {node}")
             self.restart(node)
-        remedy = r"^problem +((?:warning|critical).*)\nremedy .*(clusterportal-agent (?:rebuild|cleanup) \w+)"
+        remedy = r"^problem +((?:warning|critical).*)\nremedy .*(clusterportal(?:-agent)? (?:rebuild|cleanup) \w+)"
         for problem, command in re.findall(remedy, status, re.M):
             node = next(iter(re.findall(r"db\d", problem)), NODES[0])
             result = self.run(node, command)

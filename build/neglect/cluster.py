@@ -80,7 +80,7 @@ class Cluster:
 
     def has_recovered(self) -> bool:
         status = self.status(self.site.nodes[0])
-        remedies = re.findall(r"^problem +(.*)\nremedy .*(clusterportal-agent (?:rebuild|cleanup) \w+)", status, re.M)
+        remedies = re.findall(r"^problem +(.*)\nremedy .*(clusterportal(?:-agent)? (?:rebuild|cleanup) \w+)", status, re.M)
         for problem, command in remedies:
             named = [node for node in self.site.nodes if node in problem]
             self.attempt(min(named, key=problem.index, default=self.site.nodes[0]), command)

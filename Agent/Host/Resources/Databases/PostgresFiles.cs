@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 
@@ -52,6 +53,7 @@ internal sealed class PostgresFiles(string directory)
     /// Adds the timelines to an offset that was read before. They come from the names of the WAL segments, because the control file of a
     /// standby learns of a new timeline only at a later restart point.
     /// </summary>
+    /// <param name="segmentBytes">0: unknown, and so is the oldest log.</param>
     public CopyReading? Describe(string database, ulong offset, ulong segmentBytes) => Try(() =>
     {
         var segments = Directory.EnumerateFiles(LogFolder).Select(path => Path.GetFileName(path))
@@ -59,16 +61,33 @@ internal sealed class PostgresFiles(string directory)
         if (segments.Max(StringComparer.Ordinal)?[..8] is not { } timeline)
             return null;
         var history = PromotableCopies.Read(Path.Combine(LogFolder, timeline + ".history")) ?? "";
-        return new CopyReading(database, new(Hex(timeline).ToString(CultureInfo.InvariantCulture), offset))
-        {
-            Forks =
-            [
-                .. history.Split('\n').Select(line => line.Split('\t')).Where(words => words is [[>= '0' and <= '9', ..], _, ..])
-                    .Select(words => new LogPosition(words[0], Offset(words[1]))),
-            ],
-            OldestLog = segments.Min(name => (Hex(name[8..16]) << 32) + (Hex(name[16..]) * segmentBytes)),
-        };
+        var position = new LogPosition(Hex(timeline).ToString(CultureInfo.InvariantCulture), offset);
+        var forks = history.Split('\n').Select(line => line.Split('\t')).Where(words => words is [[>= '0' and <= '9', ..], _, ..])
+            .Select(words => new LogPosition(words[0], Offset(words[1]))).ToList();
+        var oldestSegment = segments.Min(name => StartOf(name, segmentBytes));
+        var lastGap = UnreachableForks([.. forks, position], segments, segmentBytes).DefaultIfEmpty().Max();
+        return new CopyReading(database, position) { Forks = forks, OldestLog = Math.Max(oldestSegment, lastGap) };
     });
+
+    /// <summary>
+    /// A server sends the end of a timeline from the next timeline's segment. With archiving, a further promotion within that segment
+    /// renames it to .partial, and from then on no standby can stream up to the fork.
+    /// </summary>
+    /// <param name="ends">Of all timelines, oldest first.</param>
+    private static IEnumerable<ulong> UnreachableForks(List<LogPosition> ends, List<string> segments, ulong segmentBytes)
+    {
+        if (segmentBytes == 0)
+            yield break;
+        var present = segments.Select(name => (Timeline: Hex(name[..8]), Start: StartOf(name, segmentBytes))).ToHashSet();
+        foreach (var (fork, next) in ends.Zip(ends.Skip(1)))
+        {
+            var start = fork.Offset - (fork.Offset % segmentBytes);
+            if (start != fork.Offset && !present.Contains((CopyState.Number(next.History), start)))
+                yield return fork.Offset;
+        }
+    }
+
+    private static ulong StartOf(string segment, ulong segmentBytes) => (Hex(segment[8..16]) << 32) + (Hex(segment[16..]) * segmentBytes);
 
     private static ulong Hex(string text) => ulong.TryParse(text, NumberStyles.HexNumber, provider: null, out var number) ? number : 0;
 
