@@ -315,7 +315,9 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     private Answer<ActionPlan>? NoNode(string pointer, string node) => status.Topology.Nodes.Any(n => n.Name == node) ? null
         : Invalid(pointer, "unknown-node", $"Cluster \"{status.Cluster.Name}\" has no node \"{node}\". It has: {string.Join(", ", status.Topology.Nodes.Select(n => n.Name))}.");
 
-    private static Answer<ActionPlan> NoCoordinator() => Answers.Not<ActionPlan>(Codes.Unreachable, $"No connected node is the cluster's coordinator right now.");
+    private Answer<ActionPlan> NoCoordinator() => _view.IsObserved
+        ? Answers.Not<ActionPlan>(Codes.Unreachable, ObservedActions.NoEffect)
+        : Answers.Not<ActionPlan>(Codes.Unreachable, $"No connected node is the cluster's coordinator right now.");
 
     private static Answer<ActionPlan> Missing(string pointer, Sentence message) => Invalid(pointer, "missing", message);
 

@@ -7,7 +7,7 @@ namespace ClusterPortal.Agent.Operations.Actions;
 /// </summary>
 internal static class ObservedActions
 {
-    private static Sentence NoEffect =>
+    public static Sentence NoEffect =>
         $"The agents only observe, so this has no effect until the take-over. The previous software still decides who gets clients.";
 
     public static bool ClearsMachine(string kind) => kind is OperationKind.Standby or OperationKind.OutOfService or OperationKind.Drain;

@@ -103,7 +103,7 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
             Consent = Consent.To(outlook),
             Refusal = refusal?.Message,
             Nodes = planner.Nodes(staging),
-            Moves = planner.Moves(),
+            Moves = isEdit && view.IsObserved ? [] : planner.Moves(),
             Hurt = planner.Hurt(),
             Timing = timing,
             Readiness = isEdit ? await AssessAsync(forecast, outcome.Answer.Groups, cancellationToken) : null,

@@ -152,6 +152,13 @@ public sealed class WatchedClusterTests
     }
 
     [Fact]
+    public void A_move_is_refused_with_the_reason_that_the_agents_only_observe()
+    {
+        var answer = new ActionPlanner(new(OperationKind.Move, Group: "vip", Target: "lb2"), Calm.WithoutWatch()).Plan();
+        Assert.StartsWith("The agents only observe", $"{answer.Error!.Message}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Readiness_calls_a_watched_group_stopped_only_if_no_node_runs_it()
     {
         Assert.Empty(ReadinessCheck.Of(Calm, Pair).Stopped);

@@ -124,6 +124,13 @@ public sealed class FilePreflightTests
     }
 
     [Fact]
+    public async Task Recipients_that_the_files_do_not_name_are_no_difference()
+    {
+        _revisions.Add(_revisions[0] with { Alerts = new() { Mail = ["ops@example.org"], Webhooks = ["https://chat.example.org/hook"] } });
+        Assert.DoesNotContain("/alerts", await RunAsync(OfB));
+    }
+
+    [Fact]
     public async Task A_topology_that_is_no_import_is_never_changed()
     {
         Edit(Web with { Notify = null });
