@@ -186,6 +186,7 @@ stage_agent() {
   install "$built/$name" "$1/usr/sbin/"
   install -D -m 0644 -t "$1/usr/lib/systemd/system" "$built"/*.service
   install -D -m 0644 "$packaging/agent/needrestart.conf" "$1/etc/needrestart/conf.d/$name.conf"
+  install -d "$1/etc/clusterportal" # for agent.conf, and a topology file with its secret
   install -D -t "$1/usr/lib/clusterportal" "$packaging"/agent/cloud/*
   install -m 0644 -t "$1/usr/lib/clusterportal" "$packaging"/agent/*.cil
   install -D -m 0644 -t "$1/usr/share/$name" "$packaging/server/monitoring/alerts.yml"

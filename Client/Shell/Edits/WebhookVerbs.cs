@@ -10,7 +10,8 @@ internal static class WebhookVerbs
     public static PartVerb Add()
     {
         var url = PartVerb.Subject("url", "It is stored as a secret.");
-        var command = new Command("webhook", "Send alerts to a URL, such as one of Slack or Teams. Only a portal sends them.") { url };
+        var command = new Command("webhook", "Have the portal send alerts to a URL, such as one of Slack. Without a portal, use "
+            + "\"edit --set /alerts/command=[PROGRAM]\".") { url };
         return new(command, (args, draft) =>
         {
             Webhooks(draft).Add((JsonNode)args.GetRequiredValue(url));

@@ -38,11 +38,9 @@ internal sealed record Login(string Url, string Token, string? CaFile = null, st
         (url, token) = (url ?? stored?.Url, token ?? stored?.Token);
         if (url is null || token is null)
         {
-            throw new CliException(ExitCode.Denied, $"You are not logged in{(url is null ? "" : " to the portal in CLUSTERPORTAL_URL")}. "
-                + "Run \"clusterportal login URL\", or set CLUSTERPORTAL_URL and CLUSTERPORTAL_TOKEN.")
-            {
-                Details = [.. url is null ? OtherWaysIn() : []],
-            };
+            var reason = url is null ? WhyNoPortal() : "You are not logged in to the portal in CLUSTERPORTAL_URL.";
+            throw new CliException(ExitCode.Denied,
+                $"{reason} To log in, run \"clusterportal login URL\", or set CLUSTERPORTAL_URL and CLUSTERPORTAL_TOKEN.");
         }
 
         var (ca, fingerprint) = (Variable("CLUSTERPORTAL_CA_FILE"), Variable("CLUSTERPORTAL_FINGERPRINT"));
@@ -67,14 +65,19 @@ internal sealed record Login(string Url, string Token, string? CaFile = null, st
 
     public override string ToString() => Url;
 
-    private static IEnumerable<string> OtherWaysIn()
+    private static string WhyNoPortal()
     {
-        if (File.Exists("/usr/sbin/clusterportal-server"))
-            yield return "On this machine, root needs no login while the portal runs: systemctl status clusterportal-server";
-        else if (ThisNode.Read() is { Portal: { } portal })
-            yield return $"This command needs the portal {portal}. On its machine, root needs no login.";
-        else if (ThisNode.Read() is { } node)
-            yield return $"This command needs a portal, and the cluster {node.Cluster} has none.";
+        var hasPortal = File.Exists("/usr/sbin/clusterportal-server");
+        if (hasPortal && Environment.IsPrivilegedProcess)
+            return "The portal on this machine is not running. See \"systemctl status clusterportal-server\".";
+        if (hasPortal)
+            return "You are not logged in. On this machine, only root needs no login.";
+        return ThisNode.Read() switch
+        {
+            { Portal: { } portal } => $"This command needs the portal {portal}. On its machine, root needs no login.",
+            { } node => $"This command needs a portal, and the cluster {node.Cluster} has none.",
+            null => "You are not logged in.",
+        };
     }
 
     private static Login? Stored()
