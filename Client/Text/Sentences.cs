@@ -50,6 +50,8 @@ public static class Sentences
         var sentence = verdict.Data.TryGetValue("warning", out var warning)
             ? localizer.Say(key, ("nodes", verdict.Data["nodes"]), ("warning", localizer.Warning(warning)))
             : localizer.Say(key, verdict.Data);
+        if (warning is not null && char.IsLetterOrDigit(sentence[^1]))
+            sentence = localizer.Say("VerdictEnded", ("sentence", sentence));
         sentence = $"{sentence} {localizer.Clients(verdict.Data)}".TrimEnd();
         if (verdict.Data.ContainsKey("held"))
             sentence = $"{sentence} {localizer.Say("VerdictHeld", verdict.Data)}";

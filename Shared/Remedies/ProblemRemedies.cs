@@ -152,6 +152,10 @@ internal static class ProblemRemedies
     public static Sentence GiveUpVoters =>
         $"If they are gone for good, switch them off and run \"clusterportal recover\" on one remaining node.";
 
+    /// <summary>The agent starts at boot. Once it has rejoined, stopping it can cost the cluster its quorum.</summary>
+    public static Sentence ForgetBeforeReturn =>
+        $"After \"recover\", boot each lost node without its network, stop its agent, and run \"clusterportal forget-state\" there first.";
+
     public static Sentence RestoreStandby =>
         $"Bring a standby back, and let it catch up. The primary then waits for it again by itself.";
 

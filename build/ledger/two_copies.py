@@ -52,7 +52,7 @@ def setting_is_cleared_by_hand(admin: Administrator, primary: str, _: str) -> No
 
 def last_node_recovers(admin: Administrator, primary: str, other: str) -> None:
     with power_loss(admin, NODES[-1]):
-        admin.sees(rf"The service stops if one more of {', '.join(admin.copies)} is lost")
+        admin.sees(rf"The service stops if any of {', '.join(admin.copies)} is lost")
         with power_loss(admin, primary):
             admin.until("recover succeeds", lambda: admin.run(other, "clusterportal-agent recover --yes").returncode == 0)
             admin.await_writes()

@@ -31,7 +31,7 @@ public sealed class NewNodeVerdictTests : Circuit
     [Theory]
     [InlineData("en", 2, 3, "Until web1 has joined, the previous quorum rule applies: 1 of 2 votes is enough, so a link failure can cause")]
     [InlineData("zh-Hans", 2, 3, "在 web1 加入之前，仍按原仲裁规则运行：2 票中有 1 票即可，因此链路故障可能导致脑裂。")]
-    [InlineData("en", 1, 2, "Until lvs-backup has joined, the previous quorum rule applies (1 of 1 votes needed).")]
+    [InlineData("en", 1, 2, "The votes of lvs-backup count only once they have joined. Until then, quorum needs 1 of 1.")]
     public void The_banner_says_why_the_agents_still_count_by_the_previous_rule(string culture, int members, int nodes, string expected)
     {
         Use(culture);

@@ -33,7 +33,8 @@ internal static class ForgetStateCommand
         if (alone is null || ControlServer.Answers(state.ControlSocket)) // older agents take no lock
         {
             throw new AgentException("Nothing was changed, because the agent is running and would store its state again. "
-                + "First: systemctl stop clusterportal-agent");
+                + "If the node has already rejoined, leave it running: it is too late to forget, and quorum may need its vote. "
+                + "Otherwise, first run: systemctl stop clusterportal-agent");
         }
 
         if (!force && state.ReadCore() is { Dismissal: not null } core && core.DismissedAgent == identity.AgentId)

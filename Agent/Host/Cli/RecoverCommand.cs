@@ -100,7 +100,7 @@ internal sealed class RecoverCommand(string state)
         var isServing = Polling.Until(Advance, LongestWait, TimeSpan.FromMilliseconds(500));
         if (!isServing)
             throw new AgentException($"The votes are given up, but not every group runs. See status. {Wording.Sentence(view.Verdict)}");
-        Print(["Quorum is recovered, and every group runs.", "Before a lost node returns, run \"clusterportal forget-state\" on it."]);
+        Print(["Quorum is recovered, and every group runs.", ProblemRemedies.ForgetBeforeReturn.ToString()]);
         return ExitCodes.Ok;
 
         bool Advance()

@@ -135,7 +135,9 @@ internal static class Wording
             data["n"] = vips.ToString(CultureInfo.InvariantCulture);
         }
 
-        return Say("Verdict_" + verdict.Word, data.GetValueOrDefault("variant") ?? data.GetValueOrDefault("reason"), data);
+        var opening = Say("Verdict_" + verdict.Word, data.GetValueOrDefault("variant") ?? data.GetValueOrDefault("reason"), data);
+        var endsInWarning = data.ContainsKey("warning") && char.IsLetterOrDigit(opening[^1]);
+        return endsInWarning ? opening + "." : opening;
     }
 
     private static string Say(string key, string? variant, IReadOnlyDictionary<string, string> data) =>

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
-/// <summary>Finds the nodes whose loss would end the quorum of a cluster that could otherwise spare them.</summary>
+/// <summary>Finds the nodes whose loss would end the quorum.</summary>
 internal sealed class LastVotes
 {
     /// <summary>Two nodes notice a third one's loss or return at different times, and report it at different times.</summary>
@@ -30,10 +30,10 @@ internal sealed class LastVotes
         _topology.Quorum is { Policy: QuorumPolicy.Majority or QuorumPolicy.Witness, NoQuorum: NoQuorumPolicy.Stop }
         && _view is { HasQuorum: true, IsObserved: false } && _view.Quorum!.VotesTotal == Total;
 
-    /// <summary>While a voter is lost. Its own problem raises the alert, so this only adds to the verdict.</summary>
+    /// <summary>This only adds to the verdict, because a lost voter has its own alert, and two that need each other have a risk.</summary>
     public void AddTo(Dictionary<string, string> verdict)
     {
-        if (!StopsWithoutMajority || VotesOf(_alive) == Total)
+        if (!StopsWithoutMajority || Voters.Count() == 1)
             return;
         var needed = _alive.FindAll(node => !IsMajority(_alive.Where(other => other != node)));
         if (needed.Count > 0)

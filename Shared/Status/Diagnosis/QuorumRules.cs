@@ -27,9 +27,11 @@ internal static class QuorumRules
 
         if (QuorumChange.Pending(view, view.Status.Topology) is { } change)
         {
+            // The reports do not tell whether the missing voters are new, or were given up by "recover", which leaves a majority rule.
+            var start = ProblemRemedies.StartAgent(Names(change.WaitingFor));
             yield return new(ProblemCode.PreviousQuorumRule, change.RisksSplitBrain ? Warning : Info, SubjectKind.Cluster, "",
                 $"The previous quorum rule still applies ({change.Needed} of {change.Total} votes needed).",
-                ProblemRemedies.StartAgent(Names(change.WaitingFor)))
+                change.RisksSplitBrain ? start : Sentence.Join([start, ProblemRemedies.ForgetBeforeReturn]))
             { Nodes = change.WaitingFor, Suspects = change.WaitingFor.SelectMany(Absence) };
         }
     }

@@ -79,8 +79,8 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
             ProblemCode.NoAgent => machine is null,
             ProblemCode.AgentAway => machine is { Healthy: false, Clone: not null }, // the clone sends its heartbeats
             ProblemCode.NodeLost => !machine!.Healthy || machine.DiskFails,
-            ProblemCode.NodePartitioned or ProblemCode.QuorumTwice or ProblemCode.NoCoordinator or ProblemCode.PreviousQuorumRule =>
-                !IsWhole(),
+            ProblemCode.NodePartitioned or ProblemCode.QuorumTwice or ProblemCode.NoCoordinator or ProblemCode.PreviousQuorumRule
+                or ProblemCode.LastVote => !IsWhole(),
             ProblemCode.NoQuorum => !IsWhole() || cluster.Topology.Quorum.Policy == QuorumPolicy.Ping,
             ProblemCode.NodeStandby => machine!.Standby || machine.Leaving || machine.DiskFails || machine.Agent?.Core.Dismissed == true
                 || cluster.Topology.Nodes.Any(n => n.Name == machine.Name && n.Standby) || HasFailed(machine),
