@@ -37,9 +37,9 @@ reloaded_setting = lasting(sql("alter system set work_mem = $((4000 + RANDOM))",
 mistyped_setting = lasting(f"echo 'work_men = 8MB' >{SETTINGS}/typo.conf", f"rm -f {SETTINGS}/typo.conf", named="work_men|typo.conf")
 paused_replay = lasting(sql("select pg_wal_replay_pause()"), sql("select pg_wal_replay_resume()") + " || true", named="replay is paused")
 hung_archive = lasting(f"{ARCHIVES} && touch /run/archive-hangs", "rm -f /run/archive-hangs")
-no_free_connection = lasting(f"{sql('select')} && systemd-run --collect --unit leak --uid postgres python3 -c {shlex.quote(LEAK)} || exit\n"
-                             f"for _ in $(seq 40); do {sql('select')} 2>&1 | grep 'too many clients' && exit; sleep 0.5; done; false",
-                             "systemctl stop leak || true", named="too many clients")
+leaking_pool = lasting(f"{sql('select')} && systemd-run --collect --unit leak --uid postgres python3 -c {shlex.quote(LEAK)} || exit\n"
+                       f"for _ in $(seq 40); do {sql('select')} 2>&1 | grep 'too many clients' && exit; sleep 0.5; done; false",
+                       "systemctl stop leak || true", named="too many clients")
 
 
 def set_up_archiving(admin: Administrator) -> None:
@@ -50,6 +50,14 @@ def set_up_archiving(admin: Administrator) -> None:
             admin.must(node, f'echo "{settings}" >{SETTINGS}/archive.conf')
             admin.restart(node)
             admin.recover()
+
+
+@contextlib.contextmanager
+def no_free_connection(admin: Administrator, node: str) -> Iterator[bool]:
+    """The OCF agent needs a connection to finish a promotion, and a server whose promotion fails must stop. No other may."""
+    unserving = [] if admin.run(node, "ip address | grep -qF 192.0.2.100/").returncode == 0 else [node]
+    with admin.servers.may_stop(*unserving, only_primaries=True), leaking_pool(admin, node) as has_hit:
+        yield has_hit
 
 
 @contextlib.contextmanager
