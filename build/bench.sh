@@ -8,7 +8,7 @@ bench_usage() {
 usage: ./portal bench VERB
 
   all [NAME...]    run every published comparison, or the named ones, and write the tables of docs/figures.md
-  defaults         measure a power loss in the README's pair beside keepalived, each with its default timing
+  defaults         measure a power loss in the HAProxy pair beside keepalived, each with its default timing
   pauses           measure what network pauses of 0.3 to 30 s cost clients, beside keepalived and Pacemaker
   loss             count needless failovers while 10 to 30 % of the heartbeats are lost, beside keepalived
   failover [RUNS] [--intervals 1,0.1,0.01] [--fault power]
@@ -20,7 +20,7 @@ usage: ./portal bench VERB
   routed [RUNS [ROW]]
                    measure routed VIPs beside keepalived with BIRD and FRR; ROW is a part of a row's name
   active-active    count the connections that are reset when an active-active director comes or goes, in the lab
-  agent [NODES...] measure memory and major faults in the README's pair, and the cost of idle agents (default: 2, 5 and 16 nodes)
+  agent [NODES...] measure memory and major faults in the HAProxy pair, and the cost of idle agents (default: 2, 5 and 16 nodes)
   observer         measure what the client tests of 1,000 VIPs cost a node
   ipvs [uml]       measure the director's table beside ipvsadm, keepalived and a bare loop, in the lab
   packets          measure the time for each packet on the owner, beside a host whose addresses were set by hand

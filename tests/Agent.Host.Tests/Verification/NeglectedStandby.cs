@@ -1,6 +1,6 @@
 namespace ClusterPortal.Agent.Host.Tests.Verification;
 
-/// <summary>The README's pair, and the things that can break on its standby while nobody looks.</summary>
+/// <summary>The HAProxy pair, and the things that can break on its standby while nobody looks.</summary>
 internal static class NeglectedStandby
 {
     public const int Owner = 1, Standby = 2;

@@ -2,7 +2,7 @@ using ClusterPortal.Benchmarks.Failover;
 
 namespace ClusterPortal.Benchmarks.Agents;
 
-/// <summary>The memory of the README's pair beside keepalived's, and how often a takeover waits for pages from the disk.</summary>
+/// <summary>The memory of the HAProxy pair beside keepalived's, and how often a takeover waits for pages from the disk.</summary>
 internal static class FootprintBenchmark
 {
     private const int Takeovers = 5;
@@ -19,7 +19,7 @@ internal static class FootprintBenchmark
         var theirMemory = Profile(theirs);
         var rows = ourMemory.Zip(theirMemory, (our, their) => $"{our.Part} | {Megabytes(our.Mappings)} | {Megabytes(their.Mappings)}")
             .ToList();
-        Console.Write(Figures.Table("footprint", "The README's pair | ClusterPortal | keepalived",
+        Console.Write(Figures.Table("footprint", "The HAProxy pair | ClusterPortal | keepalived",
             [$"Major faults in a takeover | {ourFaults} | {theirFaults}", rows[0]]));
         // The manual has only the total, so its parts are printed and not saved.
         Console.WriteLine(string.Concat(rows.Skip(1).Select(row => $"| {row} |\n")));

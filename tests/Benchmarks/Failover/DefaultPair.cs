@@ -3,7 +3,7 @@ using ClusterPortal.Benchmarks.Reliability;
 
 namespace ClusterPortal.Benchmarks.Failover;
 
-/// <summary>The README's pair, or a keepalived pair, with default timing. The first host serves.</summary>
+/// <summary>The HAProxy pair, or a keepalived pair, with default timing. The first host serves.</summary>
 internal sealed class DefaultPair : IDisposable
 {
     private readonly KeepalivedPair? _keepalived;

@@ -5,8 +5,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Benchmarks.Failover;
 
 /// <summary>
-/// A power loss and a short silence in the README's pair and in a keepalived pair, each with its default timing. Each run has a new
-/// pair, because neither the README's pair nor a machine without power fails back.
+/// A power loss and a short silence in the HAProxy pair and in a keepalived pair, each with its default timing. Each run has a new
+/// pair, because neither the HAProxy pair nor a machine without power fails back.
 /// </summary>
 internal static class DefaultsBenchmark
 {
