@@ -3,8 +3,8 @@ import time
 
 import stories
 from administrator import Administrator
-from faults import blocked_replication, power_loss, standby
-from mistakes import sql
+from faults import blocked_replication, partition, power_loss, standby
+from mistakes import sql, stray_promotion
 from page import Failure
 from servers import NODES
 
@@ -44,6 +44,13 @@ def lone_primary_leaves(admin: Administrator, primary: str, other: str) -> None:
     admin.must(primary, "systemctl start clusterportal-agent")
 
 
+def held_standby_is_promoted_by_hand(admin: Administrator, _: str, other: str) -> None:
+    with partition(admin, other):
+        admin.until("it holds its server", lambda: "held" in admin.run(other, "clusterportal status").stdout, 20)
+        with stray_promotion(admin, other):
+            admin.until("the stray primary stops", lambda: other not in admin.servers.running, 15)
+
+
 def setting_is_cleared_by_hand(admin: Administrator, primary: str, _: str) -> None:
     with stories.no_server_stops(admin):
         admin.must(primary, sql("alter system set synchronous_standby_names = ''", "select pg_reload_conf()"))
@@ -60,4 +67,5 @@ def last_node_recovers(admin: Administrator, primary: str, other: str) -> None:
 
 
 STORIES = [standby_loses_power, replication_breaks, standby_leaves, lone_primary_leaves, setting_is_cleared_by_hand,
-           stories.primary_loses_power, stories.primary_crashes, stories.primary_hangs, stories.disk_fills_up, last_node_recovers]
+           held_standby_is_promoted_by_hand, stories.primary_loses_power, stories.primary_crashes, stories.primary_hangs,
+           stories.disk_fills_up, last_node_recovers]

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Execution;
 
@@ -16,10 +17,13 @@ public sealed partial class GroupRunner
             return;
         }
 
-        foreach (var resource in run.Resources)
-            programs.EndMonitor(resource);
+        EndMonitors(run);
         if (!run.Resources.Any(GroupServices.IsNetwork))
+        {
+            WatchRoles(run);
             return;
+        }
+
         if (!run.ResumesFromHold)
             run.HeldAddresses = [.. run.Addresses];
         StopAll(run, failure: null);
@@ -31,8 +35,23 @@ public sealed partial class GroupRunner
 
     public void ResumeMonitors(string group)
     {
-        if (_runs.TryGetValue(group, out var run))
-            Monitor(run);
+        if (!_runs.TryGetValue(group, out var run))
+            return;
+        EndMonitors(run); // a monitor tells a failure only once, and the hold may have ignored that
+        Monitor(run);
+    }
+
+    private void EndMonitors(GroupRun run)
+    {
+        foreach (var resource in run.Resources)
+            programs.EndMonitor(resource);
+    }
+
+    /// <summary>Somebody may promote a held standby by hand. Without quorum, its monitor looks for nothing else.</summary>
+    private void WatchRoles(GroupRun run)
+    {
+        foreach (var clone in run.Resources.Take(run.Started).Where(resource => resource is OcfResource { Coordinated: true }))
+            programs.Monitor(run.Group, clone, failure => ports.OnLoop(() => Failed(run, clone, failure)));
     }
 
     /// <summary>Right to left, as in a stop.</summary>

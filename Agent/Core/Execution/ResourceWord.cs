@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Execution;
@@ -33,6 +34,9 @@ public sealed record ResourceWord(ResourceCondition Condition, Sentence Detail)
     /// <value>A server that it depends on does not answer this node. A restart here would only wait for that server.</value>
     public bool Unreachable { get; init; }
 
+    /// <value>It is primary, but the cluster has not promoted it.</value>
+    public bool IsStrayPrimary { get; init; }
+
     /// <value>It counts as running, so nothing restarts, but it may not serve.</value>
     public bool IsImpaired { get; private init; }
 
@@ -45,4 +49,7 @@ public sealed record ResourceWord(ResourceCondition Condition, Sentence Detail)
     public static ResourceWord Stopped(Sentence detail) => new(ResourceCondition.Stopped, detail);
 
     public static ResourceWord Unknown(Sentence detail) => new(ResourceCondition.Unknown, detail);
+
+    public GroupFailure AsFailure(string group, string resource) =>
+        new(group, resource, Detail) { NeedsAnotherNode = Unreachable, IsStrayPrimary = IsStrayPrimary };
 }

@@ -23,8 +23,15 @@ internal sealed class GroupFailures(
 
     public void Take(GroupFailure failure)
     {
-        if (groups.Find(failure.Group) is not { Hold: null } group || cluster.Group(group.Name) is not { } declared)
+        if (groups.Find(failure.Group) is not { } group || cluster.Group(group.Name) is not { } declared)
             return;
+        if (group.Hold is not null)
+        {
+            if (failure.IsStrayPrimary)
+                control.Stop(group, group.Hold.Reason);
+            return;
+        }
+
         var isUntouched = group.Resources.Take(group.Untouched).Any(resource => resource.Name == failure.Resource);
         if (group.Phase is GroupPhase.Running || (isUntouched && group.Phase is GroupPhase.Blocked { Part: BlockedPart.End }))
             Apply(group, declared, failure);

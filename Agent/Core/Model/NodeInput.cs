@@ -43,6 +43,9 @@ public sealed record GroupFailure(string Group, string Resource, Sentence Error)
     /// <value>A restart on this node cannot help, so the failure counts as reaching the migration threshold.</value>
     public bool NeedsAnotherNode { get; init; }
 
+    /// <value>A copy is primary without a promotion by the cluster. That ends a hold, which ignores any other failure.</value>
+    public bool IsStrayPrimary { get; init; }
+
     /// <value>A VIP has lost its carrier. The other nodes may be out of reach too, and may soon take it over.</value>
     public bool LacksCarrier { get; init; }
 

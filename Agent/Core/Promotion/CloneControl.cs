@@ -115,7 +115,7 @@ internal sealed class CloneControl(LocalCopy copy)
             return ResourceWord.Running($"{copy.Clone.Name} is secondary");
         var word = await copy.Monitor(longest, interval, cancellation);
         return copy.IsPrimary && (copy.IsCoordinated || !copy.IsHeld)
-            ? ResourceWord.Unknown($"it is primary, but the cluster has not promoted it")
+            ? ResourceWord.Unknown($"it is primary, but the cluster has not promoted it") with { IsStrayPrimary = true }
             : WithNotice(word);
     }
 

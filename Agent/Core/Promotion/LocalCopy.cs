@@ -238,15 +238,15 @@ internal sealed class LocalCopy
         Verify(TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs), TimeSpan.FromMilliseconds(intervalMs), cancellation);
 
     /// <summary>
-    /// A coordinated copy skips it without quorum, since it is about to stop. After the node has rejoined it is a probe, which restores
-    /// the attributes.
+    /// Without quorum, the OCF agent of a coordinated copy cannot read its attributes, so only the server is asked. After the node has
+    /// rejoined it is a probe, which restores the attributes.
     /// </summary>
     public async Routine<ResourceWord> Monitor(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
         if (!IsCoordinated)
             return await Verify(longest, interval, cancellation);
         if (Session.Access != AttributeAccess.Current)
-            return Word;
+            return await CheckRole(cancellation);
         var since = MemberSince();
         var call = new AgentCall("monitor", longest) { Interval = since == _since ? interval : TimeSpan.Zero, Role = State.Role };
         var end = await _monitor.Run(call, State, cancellation);
@@ -278,6 +278,18 @@ internal sealed class LocalCopy
         Take(end, before);
         if (before.Role == CopyRole.Stopped)
             _since = 0;
+        return Word;
+    }
+
+    /// <summary>Only a clear answer counts, so that a slow or busy standby survives a pause of the network.</summary>
+    private async Routine<ResourceWord> CheckRole(CancellationToken cancellation)
+    {
+        var before = Stage;
+        if (!IsHealthy || IsPrimary || Host.Database is not { } database)
+            return Word;
+        var reading = await database.Read();
+        if (reading is { IsPrimary: true } && !cancellation.IsCancellationRequested && Stage == before)
+            Take(new(OcfExit.Promoted, RunningAs(CopyRole.Primary)), before);
         return Word;
     }
 

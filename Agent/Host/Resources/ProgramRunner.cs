@@ -265,7 +265,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
             Say(group, resource, runs ? GroupState.Started : GroupState.Failed, word.Detail, word.IsImpaired);
             if (monitoring.Well && !runs)
-                failed(new GroupFailure(group, resource.Name, word.Detail) { NeedsAnotherNode = word.Unreachable, WellAt = monitoring.WellAt });
+                failed(word.AsFailure(group, resource.Name) with { WellAt = monitoring.WellAt });
             MonitorLater(monitoring with { Well = runs, WellAt = runs ? began : monitoring.WellAt, TransitionSince = null });
         });
 

@@ -109,7 +109,7 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
         _ = Watch(group, resource, resource.MonitorIntervalMs, word =>
         {
             if (wasWell && word.Condition != ResourceCondition.Running)
-                failed(new(group, resource.Name, word.Detail) { NeedsAnotherNode = word.Unreachable });
+                failed(word.AsFailure(group, resource.Name));
             wasWell = word.Condition == ResourceCondition.Running;
         });
     }

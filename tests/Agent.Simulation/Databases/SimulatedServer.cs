@@ -35,6 +35,9 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public bool DiesInPromotion { get; set; }
 
+    /// <value>Somebody has promoted the running standby. Only the server itself says so, and it gets no writes.</value>
+    public bool IsStray { get; set; }
+
     public bool HasHungArchiver { get; set; }
 
     public bool WaitsForArchiver { get; set; }
@@ -101,7 +104,11 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
         Crash();
     }
 
-    public void Crash() => machine.Kernel.Services.ExceptWith([database.Clone.Identity, database.Role.Identity]);
+    public void Crash()
+    {
+        IsStray = false;
+        machine.Kernel.Services.ExceptWith([database.Clone.Identity, database.Role.Identity]);
+    }
 
     public void Replay() => (WasPrimary, WasShutDown, Stamp) = (false, true, Stamp + 1);
 
@@ -146,7 +153,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     public CopyReading Read() => new(Identifier, Position)
     {
         Forks = Forks,
-        IsPrimary = IsPrimary,
+        IsPrimary = IsPrimary || IsStray,
         IsStreaming = database.Standbys.Contains(this),
         WriteObstacle = HasLowLimit && !IsPrimary ? Sentence.Verbatim("max_connections is too low") : null,
         IsSynchronous = Setting.IsOn,

@@ -34,6 +34,7 @@ internal static class DatabaseSentences
         known.Add("no connection is free on {node}", (s, a) => On(s, a[0]).HasNoFreeConnection = true);
         known.Add("the archiver of {node} hangs", (s, a) => On(s, a[0]).HasHungArchiver = true);
         known.Add("somebody promotes the database on {node}", (s, a) => On(s, a[0]).PromoteByHand());
+        known.Add("somebody promotes the running standby on {node}", (s, a) => On(s, a[0]).IsStray = true);
         known.Add("an operator accepts the database on {node}", (s, a) => Accept(s, On(s, a[0]).Machine));
         known.Add("the faults of the database end", (s, _) => s.Cluster.Database!.Repair());
         known.Add("take a snapshot of the database on {node}", (s, a) => On(s, a[0]).TakeSnapshot());
@@ -51,6 +52,7 @@ internal static class DatabaseSentences
         });
         known.Add("the database of {node} warns {words...}", (s, a) => Await(s, "30 s",
             () => On(s, a[0]).Machine.Copy!.Core.Status.Warnings.Any(one => one.Contains(a[1], StringComparison.Ordinal)), () => { }));
+        known.Add("the database of {node} ends within {time...}", (s, a) => Await(s, a[1], () => !On(s, a[0]).Runs, () => { }));
         known.Add("the database of {node} is alone", (s, a) =>
             Await(s, "10 s", () => On(s, a[0]).Machine.Copy!.Core.Status.Report?.Alone == true, () => { }));
         known.Add("the remedies restore every copy within {time...}", (s, a) =>
