@@ -75,7 +75,7 @@ internal sealed record Login(string Url, string Token, string? CaFile = null, st
         return ThisNode.Read() switch
         {
             { Portal: { } portal } => $"This command needs the portal {portal}. On its machine, root needs no login.",
-            { } node => $"This command needs a portal, and the cluster {node.Cluster} has none.",
+            { } node => $"This command needs a portal, and the cluster {node.Cluster} has none. \"adopt\" gives it one.",
             null => "You are not logged in.",
         };
     }

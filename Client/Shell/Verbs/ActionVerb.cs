@@ -46,7 +46,8 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
         new(OperationKind.HandBack, "Return the cluster to the software that a take-over disabled."),
     ];
 
-    public static ActionVerb RotateKeys { get; } = new(OperationKind.RotateKeys, "Replace the heartbeat key, node by node.");
+    public static ActionVerb RotateKeys { get; } = new(OperationKind.RotateKeys,
+        "Replace the heartbeat key, node by node. Without a portal, see \"Change the join secret\" in the manual's security.md.");
 
     /// <value>It concerns this node unless it names another.</value>
     public bool IsForNode => Fields is [{ Member: "node" }];
