@@ -23,10 +23,14 @@ internal static class MemberFailovers
         var moves = from declared in topology.Groups
                     where !declared.OnEveryMember
                     from outage in record.Of(declared)
-                    where !MayHideOwner(topology, declared, outage, oldest)
+                    where IsOneMove(declared, outage, orders) || !MayHideOwner(topology, declared, outage, oldest)
                     select Tell(declared, outage, orders);
         return [.. moves.OfType<FailoverStory>().OrderByDescending(move => move.StartedAt).Take(Most)];
     }
+
+    /// <summary>The coordinator has ordered the start for the very fault that began the outage, so no third node served between.</summary>
+    private static bool IsOneMove(Group group, RecordedOutage outage, List<ClusterEvent> orders) =>
+        OrderedCause(group, outage, outage.Facts.LastOrDefault(fact => fact.IsArrival), orders) == CauseByFacts(outage);
 
     /// <summary>A node whose facts are missing may have served during a long gap in those of the others.</summary>
     /// <param name="oldest">The oldest event of each node.</param>

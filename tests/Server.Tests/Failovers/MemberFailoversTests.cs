@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Operations.History;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 
 namespace ClusterPortal.Server.Tests.Failovers;
 
@@ -30,6 +31,31 @@ public sealed class MemberFailoversTests
         var move = Assert.Single(MovesWith(Event("lb2", atMs: 500, EventKind.AgentStarted)));
 
         Assert.InRange(move.DowntimeLowMs!.Value, 30_000, 30_100);
+    }
+
+    [Theory]
+    [InlineData(OrderCause.Condition, 1)]
+    [InlineData(OrderCause.Move, 0)]
+    public void A_node_that_joined_later_hides_no_move_that_was_ordered_for_its_fault(string cause, int listed)
+    {
+        var pair = Samples.Topology("web");
+        var grown = pair with
+        {
+            Nodes = [.. pair.Nodes, pair.Nodes[1] with { Name = "lb3" }],
+            Groups = [pair.Groups[0] with { PreferredOnly = false }],
+        };
+        var check = new SignalKey(Signal.Works, "lb1", Subjects.Group("vip"), SignalKey.Condition + "check");
+        ClusterEvent[] events =
+        [
+            Holds("lb1", true, atMs: 1_000),
+            Event("lb1", 60_000, EventKind.SignalChanged, PlayedFacts.Of(check, SignalValue.Bad, 55_000_000, 60_000_000)),
+            Holds("lb1", false, atMs: 60_010),
+            Event("lb1", 70_020, EventKind.OrderGiven, ("group", "vip"), ("target", "lb2"), ("cause", cause)),
+            Holds("lb2", true, atMs: 70_050),
+            Event("lb3", 120_000, EventKind.AgentStarted),
+        ];
+
+        Assert.Equal(listed, MemberFailovers.Of(events, grown).Count);
     }
 
     private static List<FailoverStory> MovesWith(params ClusterEvent[] ofSecond) =>
