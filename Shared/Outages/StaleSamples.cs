@@ -3,11 +3,14 @@ namespace ClusterPortal.Shared.Outages;
 /// <summary>A peer, or an agent's next process, tells what it knew last. What the holder has told at the time counts more.</summary>
 internal static class StaleSamples
 {
+    /// <summary>The most by which the readings of two clocks are misplaced, which is where only their wall clocks relate them.</summary>
+    private const long MisplacedUs = 2_000_000;
+
     /// <param name="samples">Oldest first.</param>
     public static List<SignalSample> Remove(List<SignalSample> samples)
     {
         var ofNodes = samples.Where(sample => sample.Key.Signal == Signal.Holds).GroupBy(sample => sample.Key);
-        var stale = ofNodes.SelectMany(ofNode => Overtaken(ofNode).Concat(Contradicted(ofNode)))
+        var stale = ofNodes.SelectMany(ofNode => Overtaken(ofNode).Concat(Contradicted(ofNode)).Concat(Premature(ofNode)))
             .ToHashSet(ReferenceEqualityComparer.Instance);
         return stale.Count == 0 ? samples : samples.FindAll(sample => !stale.Contains(sample));
     }
@@ -48,6 +51,29 @@ internal static class StaleSamples
                 yield return contradicted;
             witnessed.Clear();
             wasAbsent = isAbsent;
+        }
+    }
+
+    /// <summary>
+    /// Others' word that the node had stopped, just before its own last moment of service. A peer sees a lease end within less than the
+    /// error of their clocks, and in the wrong order the whole silence before would count as an outage.
+    /// </summary>
+    private static IEnumerable<SignalSample> Premature(IEnumerable<SignalSample> ofNode)
+    {
+        List<SignalSample> witnessed = [];
+        foreach (var sample in ofNode)
+        {
+            if (!IsOwn(sample))
+            {
+                witnessed.Add(sample);
+                continue;
+            }
+
+            var stillServed = sample is { IsLast: true, Value: SignalValue.Good };
+            var recent = witnessed.Where(one => sample.At.Place - one.At.Place <= MisplacedUs);
+            foreach (var premature in recent.Where(one => stillServed && one is { IsLast: false, Value: SignalValue.Bad }))
+                yield return premature;
+            witnessed.Clear();
         }
     }
 }

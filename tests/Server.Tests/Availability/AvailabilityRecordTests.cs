@@ -84,6 +84,23 @@ public sealed class AvailabilityRecordTests
         Assert.Equal("Port 80 refuses. Group vip moved from lb1 to lb2.", _web.Incidents()[0].Cause.Message);
     }
 
+    /// <summary>A peer sees the end of a lease within milliseconds, which is less than the error between two clocks.</summary>
+    [Theory]
+    [InlineData(-700, 75)]
+    [InlineData(-92, 75)]
+    [InlineData(-86, 86)]
+    public void A_peer_that_dates_the_end_of_a_lease_too_early_adds_no_outage(int peerMs, long low)
+    {
+        RunOn("lb1");
+        _web.Lose("web1", "lb1", -8_090, peerMs);
+        _web.Leave("lb1", -90, -75);
+        _web.Start("lb2", 0);
+        _web.Lose("lb2", "lb1", -4_090, 10);
+        _web.Play(Moved, 10);
+
+        AssertOneRecord(low, 90);
+    }
+
     [Fact]
     public void A_doubt_that_no_move_follows_is_no_incident()
     {

@@ -92,6 +92,10 @@ internal sealed class PlayedCluster
 
     public void Leave(string node, int fromMs, int toMs) => Tell(new(Signal.Holds, node, "group:vip"), SignalValue.Bad, fromMs, toMs);
 
+    /// <summary>A peer tells when the holder has ceased to serve.</summary>
+    public void Lose(string peer, string holder, int fromMs, int toMs) =>
+        Happen(toMs, peer, EventKind.SignalChanged, PlayedFacts.Holds(holder, "vip", holds: false, Us(fromMs), Us(toMs)));
+
     public void Gap(int endMs, string gapMs) => Happen(
         endMs, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", gapMs), PlayedFacts.Stamp(Us(endMs)));
 
