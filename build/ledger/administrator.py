@@ -112,8 +112,15 @@ class Administrator:
         for stray in self.promoted_by_hand:
             offers = re.findall(rf"(db\d) warns: no-current-copy .* only on {stray}\. This copy ends at offset (\d+)", status)
             if f"db on {stray}: needs rebuild" in status and len(dict(offers)) == len(self.copies) - 1:
-                node, _ = max(offers, key=lambda offer: int(offer[1]))
-                print(f"    {time.strftime('%T')} accept-copy: {self.run(node, 'clusterportal-agent accept-copy db').stdout.strip()}")
+                self.accept_highest(offers)
+        # The standbys follow a former primary that is promoted by hand while it still has the VIP, and then no copy runs.
+        offers = re.findall(r"(db\d) warns: no-current-copy .* last primary's data runs\. This copy ends at offset (\d+)", status)
+        if self.promoted_by_hand and len(dict(offers)) == len(self.copies):
+            self.accept_highest(offers)
+
+    def accept_highest(self, offers: list[tuple[str, str]]) -> None:
+        node, _ = max(offers, key=lambda offer: int(offer[1]))
+        print(f"    {time.strftime('%T')} accept-copy: {self.run(node, 'clusterportal-agent accept-copy db').stdout.strip()}")
 
     def follow_remedies(self, status: str) -> None:
         self.give_up_stray_copy(status)
