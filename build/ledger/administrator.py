@@ -135,9 +135,7 @@ class Administrator:
         remedy = r"^problem +((?:warning|critical).*)\nremedy .*(clusterportal(?:-agent)? (?:rebuild|cleanup) \w+)"
         for problem, command in re.findall(remedy, status, re.M):
             node = next(iter(re.findall(r"db\d", problem)), NODES[0])
-            rebuilt = [node] if " rebuild " in command else []  # a standby that lacks WAL still runs, and rebuild stops it
-            with self.servers.may_stop(*rebuilt):
-                result = self.run(node, command)
+            result = self.run(node, command)
             print(f"    {time.strftime('%T')} {problem}\n    {command}: exit status {result.returncode}: {' '.join(result.stdout.split())}")
             if f"db on {node} is replicating" in result.stdout:
                 self.promoted_by_hand.discard(node)
