@@ -113,8 +113,12 @@ boot_qemu() {
 }
 
 # Debian's kernel package, unpacked, and the first files that find this machine's root over virtio. Once, 500 MB.
-make_qemu_kernel() { # folder
+make_qemu_kernel() ( # folder
   local new=$1.new.$$ package version module
+  mkdir -p "${1%/*}"
+  exec 8>"$1.lock" # the guests of a lab boot together, and apt-get fails beside another one
+  flock 8
+  [ ! -e "$1/initrd" ] || return 0
   step "Fetching a kernel for the lab (once)"
   mkdir -p "$new/first/modules" "$new/first/bin" "$new/root"
   ! is_root || apt-get -q update # Debian withdraws the kernel that an old package list names
@@ -134,8 +138,8 @@ make_qemu_kernel() { # folder
   cp "$root/build/lab/qemu-root" "$new/first/init"
   (cd "$new/first" && find . | busybox cpio -o -H newc | gzip -1) >"$new/initrd"
   rm -rf "$new/first" "$new/static"
-  mv -T "$new" "$1" 2>/dev/null || rm -rf "$new" # another run was first
-}
+  mv -T "$new" "$1"
+)
 
 last_processor() { grep -oP '^Cpus_allowed_list:.*\b\K\d+$' /proc/self/status; }
 
