@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Tests.Standalone;
 using ClusterPortal.Shared.Topology;
@@ -31,6 +32,8 @@ public sealed class TruthArpTests(ITestOutputHelper output)
         pair.Join(2);
         pair.WaitForServer(1);
         pair.Until(() => pair.Report(2).Conditions.Count == 0, "b is not ready");
+        // A node that is killed before it has stored its VIPs takes them for new ones, and probes them all.
+        pair.Until(() => StateDirectory.Open(pair.StateOf(2)).ReadAcceptedVips()?.Length == 8, "b has not stored its VIPs");
         pair.Kill(2);
         pair.Block(2);
         pair.WaitForStatus(1, "b DOWN");
