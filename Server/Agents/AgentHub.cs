@@ -55,7 +55,7 @@ public sealed class AgentHub(
             connection.IsClosed = true;
         if (connections.Remove(connection))
         {
-            live.Find(connection.Agent.ClusterId)?.Connected(connection.Agent.Node, connected: false);
+            ShowConnection(connection.Agent);
             connections.Changed.Give();
             if (!IsTurnedAway(connection.Agent))
                 portalEvents.Say(connection.Agent.ClusterId, EventKind.AgentDisconnected,
@@ -185,7 +185,7 @@ public sealed class AgentHub(
                 return connection;
             (connection.IsAdmitted, connection.UndisputedAt) = (true, time.GetTimestamp());
             connections.Add(connection);
-            live.Find(agent.ClusterId)?.Connected(agent.Node, connected: true);
+            ShowConnection(agent);
         }
 
         if (agents.Find(agent.Id) is null)
@@ -195,6 +195,9 @@ public sealed class AgentHub(
             portalEvents.Say(agent.ClusterId, EventKind.AgentConnected, EventSeverity.Info, ("node", agent.Node));
         return connection;
     }
+
+    private void ShowConnection(AgentRecord agent) =>
+        live.Find(agent.ClusterId)?.Connected(agent.Node, () => connections.Of(agent.Id) is not null);
 
     private AgentConnection Active()
     {

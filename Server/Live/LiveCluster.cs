@@ -184,7 +184,8 @@ public sealed class LiveCluster : IDisposable
 
     public void ConnectedElsewhere(string node, bool connected) => Write(p => p.WithConnectionElsewhere(node, connected));
 
-    public void Connected(string node, bool connected) => Write(p => p.WithConnection(node, connected));
+    /// <param name="isConnected">Asked under the lock, because an agent's next connection may overtake the end of its last one.</param>
+    public void Connected(string node, Func<bool> isConnected) => Write(p => p.WithConnection(node, isConnected()));
 
     public void Enrolled(IReadOnlySet<string> nodes) => Write(p => p.WithEnrolled(nodes));
 

@@ -1,9 +1,11 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
+using ClusterPortal.Server.Agents;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.SignalR.Client;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterPortal.Server.Tests;
 
@@ -35,6 +37,27 @@ public sealed class AgentHubTests(PortalFixture portal)
         Assert.Equal("lb1", status.Nodes[0].Report!.Node);
         Assert.True(status.Nodes[0] is { Connected: true, Enrolled: true });
         Assert.Null(status.Nodes[1].Report);
+    }
+
+    [Fact]
+    public async Task An_agent_that_returns_while_its_old_connection_ends_is_shown_as_connected()
+    {
+        await portal.CreateAsync(Samples.Topology(_cluster));
+        await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
+        var connections = portal.Services.GetRequiredService<AgentConnections>();
+        for (var returns = 1; returns <= 5; returns++)
+        {
+            await agent.Hub.StopAsync();
+            await Wait.UntilAsync(() => connections.Of(agent.Identity.AgentId) is null, "the old connection has ended");
+            await agent.Hub.StartAsync();
+            await agent.HelloAsync();
+
+            await portal.UntilAsync(_cluster, s => s.RecentEvents.Count(IsDisconnection) == returns);
+            var status = await portal.UntilAsync(_cluster, s => s.Nodes[0].Connected);
+            Assert.Equal(returns, status.RecentEvents.Count(IsDisconnection));
+        }
+
+        static bool IsDisconnection(ClusterEvent e) => e.Kind == EventKind.AgentDisconnected;
     }
 
     [Fact]

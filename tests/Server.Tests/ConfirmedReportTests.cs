@@ -20,7 +20,7 @@ public sealed class ConfirmedReportTests(PortalFixture portal)
         using var live = new LiveClusters(time, new(Control: null));
         live.Put(head, ["lb1"]);
         var cluster = live.Find(head.Id)!;
-        cluster.Connected("lb1", connected: true);
+        cluster.Connected("lb1", () => true);
         cluster.Reported(Pictures.Report(head.Topology, "lb1", "lb1") with { Groups = [], Membership = new() }, time.GetUtcNow());
         using var leaving = new CancellationTokenSource();
         var watching = cluster.Snapshots.Watch().Next.CountAsync(leaving.Token).AsTask();

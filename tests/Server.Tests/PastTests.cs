@@ -67,16 +67,16 @@ public sealed class PastTests(PortalFixture portal)
         using var live = new LiveClusters(time, new(Control: null));
         var (cluster, witness) = (await AddAsync(_cluster), await AddAsync(Samples.Name()));
         using var past = ActivatorUtilities.CreateInstance<Past>(portal.Services, live, time);
-        cluster.Connected("lb1", connected: true);
+        cluster.Connected("lb1", () => true);
         await past.StartAsync(CancellationToken.None);
         await ShownAsync(cluster, s => s.Nodes[0].Connected, meanwhile: second);
 
         cluster.ConnectedElsewhere("lb1", connected: true);
-        cluster.Connected("lb1", connected: false);
+        cluster.Connected("lb1", () => false);
         foreach (var node in (string[])["lb1", "lb2"]) // two pictures of another cluster enclose a whole turn
         {
             time.Advance(second);
-            witness.Connected(node, connected: true);
+            witness.Connected(node, () => true);
             time.Advance(second);
             await ShownAsync(witness, s => s.Nodes.Single(n => n.Name == node).Connected);
         }
@@ -84,7 +84,7 @@ public sealed class PastTests(PortalFixture portal)
         var theirs = cluster.Snapshots.Now with { At = time.GetUtcNow(), Nodes = [] };
         await portal.Services.GetRequiredService<PictureStore>().AddAsync([(cluster.Head.Id, theirs)], CancellationToken.None);
         time.Advance(second);
-        cluster.Connected("lb1", connected: true);
+        cluster.Connected("lb1", () => true);
         time.Advance(second);
         await ShownAsync(cluster, s => s.Nodes.Count > 0);
         await past.StopAsync(CancellationToken.None);
@@ -118,7 +118,7 @@ public sealed class PastTests(PortalFixture portal)
         var cluster = live.Find(_cluster)!;
         var pictures = portal.Services.GetRequiredService<PictureStore>();
         using var past = ActivatorUtilities.CreateInstance<Past>(portal.Services, live, time);
-        cluster.Connected("lb1", connected: true);
+        cluster.Connected("lb1", () => true);
         await past.StartAsync(CancellationToken.None);
         await Wait.UntilAsync(IsConfirmedAsync, "one picture has stood for three minutes");
         await past.StopAsync(CancellationToken.None);

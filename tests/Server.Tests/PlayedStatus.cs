@@ -29,7 +29,7 @@ public sealed class PlayedStatus : IAsyncDisposable
             _cluster.Enrolled(_status.Nodes.Select(node => node.Name).ToHashSet(StringComparer.Ordinal));
             foreach (var node in _status.Nodes)
             {
-                _cluster.Connected(node.Name, node.Connected);
+                _cluster.Connected(node.Name, () => node.Connected);
                 if (node.Connected)
                     _cluster.Reported(node.Report! with { Sequence = ++_sequence, At = now, RevisionHash = hash }, now);
             }

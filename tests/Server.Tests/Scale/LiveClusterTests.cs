@@ -19,7 +19,7 @@ public sealed class LiveClusterTests : IDisposable
     {
         _live = new(_time, new(Control: null));
         _cluster = Add("c");
-        _cluster.Connected("lb1", connected: true);
+        _cluster.Connected("lb1", () => true);
         Report(1);
     }
 
@@ -128,7 +128,7 @@ public sealed class LiveClusterTests : IDisposable
             var before = snapshots.Now.Version;
             for (var i = 0; i < milliseconds; i++)
             {
-                _cluster.Connected("lb2", connected: i % 2 == 0);
+                _cluster.Connected("lb2", () => i % 2 == 0);
                 _time.Advance(TimeSpan.FromMilliseconds(1));
             }
 
@@ -156,7 +156,7 @@ public sealed class LiveClusterTests : IDisposable
         var (remote, id, one, other) = (new RemoteAgents(_live), _cluster.Head.Id, Guid.NewGuid(), Guid.NewGuid());
         remote.Add(id, "lb1", one);
         remote.Add(id, "lb1", other);
-        _cluster.Connected("lb1", connected: false);
+        _cluster.Connected("lb1", () => false);
         Assert.Equal(other, remote.ReplicaOf(id, "lb1"));
         remote.Remove(id, "lb1", one);
         _cluster.ReportedElsewhere(TestAgent.Report("lb1", 99) with { Incarnation = "before" }, Pictures.Now - Second);
