@@ -222,6 +222,15 @@ public sealed class RealCluster : IAsyncDisposable
         _agents.WaitForOwner(1);
     }
 
+    /// <summary>Adapts an adoption command to the nodes, which share one file system and have no route to the portal's URL.</summary>
+    public string AdoptionOn(int host, string script)
+    {
+        const string Written = "clusterportal-agent adopt --portal ";
+        var parts = script.Split(Written);
+        var afterUrl = parts[1][parts[1].IndexOf(' ', StringComparison.Ordinal)..];
+        return $"{parts[0]}{string.Join(' ', AgentProgram.Command)} adopt --state-dir {StateOf(host)} --portal {Address.Text}{afterUrl}";
+    }
+
     public string LogOf(int host) => _agents.LogOf(host);
 
     public string Logs() => $"== portal\n{File.ReadAllText(PortalLog)}\n{_agents.Logs()}";

@@ -88,11 +88,7 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
                 .Select(w => w switch { "web" => "real", "lb1" => node, "lb1.sh" => _user.PathOf(node), _ => w });
             await _user.OkAsync([.. words]);
 
-            // The nodes share one file system and have no route to the portal.
-            var agent =
-                $"{string.Join(' ', AgentProgram.Command)} adopt --state-dir {cluster.StateOf(host)} --portal {cluster.Address.Text}";
-            var command = (await File.ReadAllTextAsync(_user.PathOf(node)))
-                .Replace("clusterportal-agent adopt --portal http://localhost", agent, StringComparison.Ordinal);
+            var command = cluster.AdoptionOn(host, await File.ReadAllTextAsync(_user.PathOf(node)));
             Assert.Contains($"has adopted {node} of cluster real", await Child.RunAsync(0, "sh", "-c", command), StringComparison.Ordinal);
         }
     }

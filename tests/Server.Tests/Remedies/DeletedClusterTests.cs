@@ -24,10 +24,7 @@ public sealed class DeletedClusterTests(ITestOutputHelper output)
         Assert.Equal(adoption, Quoted(applied.Errors, user));
 
         await user.OkAsync(adoption);
-        // The nodes share one file system and have no route to the portal.
-        var script = (await File.ReadAllTextAsync(adoption[^1])).Replace("clusterportal-agent adopt --portal http://localhost",
-            $"{string.Join(' ', AgentProgram.Command)} adopt --state-dir {cluster.StateOf(1)} --portal {cluster.Address.Text}",
-            StringComparison.Ordinal);
+        var script = cluster.AdoptionOn(1, await File.ReadAllTextAsync(adoption[^1]));
         await user.OkAsync(Quoted(await Child.RunAsync(1, "sh", "-c", script), user));
         await Child.RunAsync(0, "sh", "-c", script);
 
