@@ -36,7 +36,7 @@ internal sealed class ManualPictures(BrowserSession session, string folder)
         await SaveAsync("new.png", "main");
 
         await session.OpenAsync(Cluster + "what-if");
-        await Page.GetByRole(AriaRole.Checkbox, new() { Name = Lab.Master }).CheckAsync();
+        await Page.GetByRole(AriaRole.Checkbox, new() { Name = Lab.Master, Exact = true }).CheckAsync();
         await SaveAsync("what-if.png", "section:has(> #prediction)");
 
         await session.OpenAsync(Cluster + "nodes/" + Lab.Master);
