@@ -3,8 +3,8 @@ namespace ClusterPortal.Shared.Outages;
 /// <summary>A peer, or an agent's next process, tells what it knew last. What the holder has told at the time counts more.</summary>
 internal static class StaleSamples
 {
-    /// <summary>The most by which the readings of two clocks are misplaced, which is where only their wall clocks relate them.</summary>
-    private const long MisplacedUs = 2_000_000;
+    /// <summary>Without a round trip between them, two machines are compared by their wall clocks, each up to a second off.</summary>
+    private const long LargestClockErrorUs = 2_000_000;
 
     /// <param name="samples">Oldest first.</param>
     public static List<SignalSample> Remove(List<SignalSample> samples)
@@ -34,32 +34,23 @@ internal static class StaleSamples
     }
 
     /// <summary>Others' word that the node served, between two samples of its own by which it did not.</summary>
-    private static IEnumerable<SignalSample> Contradicted(IEnumerable<SignalSample> ofNode)
-    {
-        var wasAbsent = false;
-        List<SignalSample> witnessed = [];
-        foreach (var sample in ofNode)
-        {
-            if (!IsOwn(sample))
-            {
-                witnessed.Add(sample);
-                continue;
-            }
-
-            var isAbsent = sample.Value == SignalValue.Bad;
-            foreach (var contradicted in witnessed.Where(one => wasAbsent && isAbsent && one.Value == SignalValue.Good))
-                yield return contradicted;
-            witnessed.Clear();
-            wasAbsent = isAbsent;
-        }
-    }
+    private static IEnumerable<SignalSample> Contradicted(IEnumerable<SignalSample> ofNode) =>
+        Witnessed(ofNode).Where(one => one.Previous?.Value == SignalValue.Bad && one.Next.Value == SignalValue.Bad)
+            .Select(one => one.Sample).Where(sample => sample.Value == SignalValue.Good);
 
     /// <summary>
     /// Others' word that the node had stopped, just before its own last moment of service. A peer sees a lease end within less than the
     /// error of their clocks, and in the wrong order the whole silence before would count as an outage.
     /// </summary>
-    private static IEnumerable<SignalSample> Premature(IEnumerable<SignalSample> ofNode)
+    private static IEnumerable<SignalSample> Premature(IEnumerable<SignalSample> ofNode) =>
+        Witnessed(ofNode).Where(one => one.Next is { IsLast: true, Value: SignalValue.Good })
+            .Where(one => one.Next.At.Place - one.Sample.At.Place <= LargestClockErrorUs)
+            .Select(one => one.Sample).Where(sample => sample is { IsLast: false, Value: SignalValue.Bad });
+
+    /// <summary>Each sample that others have told, with the node's own samples around it. Those after its last one are left out.</summary>
+    private static IEnumerable<(SignalSample? Previous, SignalSample Sample, SignalSample Next)> Witnessed(IEnumerable<SignalSample> ofNode)
     {
+        SignalSample? previous = null;
         List<SignalSample> witnessed = [];
         foreach (var sample in ofNode)
         {
@@ -69,11 +60,10 @@ internal static class StaleSamples
                 continue;
             }
 
-            var stillServed = sample is { IsLast: true, Value: SignalValue.Good };
-            var recent = witnessed.Where(one => sample.At.Place - one.At.Place <= MisplacedUs);
-            foreach (var premature in recent.Where(one => stillServed && one is { IsLast: false, Value: SignalValue.Bad }))
-                yield return premature;
+            foreach (var one in witnessed)
+                yield return (previous, one, sample);
             witnessed.Clear();
+            previous = sample;
         }
     }
 }
