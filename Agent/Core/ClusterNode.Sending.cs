@@ -94,6 +94,7 @@ public sealed partial class ClusterNode
             Watchdogs = _watchdogs.Entries(_views.Accepted.Members),
             Polls = _polls.Send(isKeepalive),
             Boot = _boot,
+            LongestStop = _self.LongestStop,
         };
     }
 

@@ -221,7 +221,8 @@ public sealed partial class ClusterNode
     private AttributeTable LatestAttributes() => _attributes.ToStore?.Table ?? AttributeTable.Empty;
 
     private Attributes ComposeAttributes(AttributeRecord onDisk) => new(
-        _step, _cluster, _self, _peers, _views, _grants, _latecomers, new UnseenCopies(_step, _cluster, _peers, _views, _fencer),
+        _step, _cluster, _self, _peers, _views, _grants, _latecomers,
+        new UnseenCopies(_step, _cluster, _peers, _views, _fencer, _groups.StopLimits),
         new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
         new AttributeWriter(_step, _cluster, _self, _boot, _peers, _views, new CloneSequencer(_step, _coordinator.Forecasts.Of)));
 
@@ -272,6 +273,10 @@ public sealed partial class ClusterNode
             case StandbyChanged or MoveRequested or VotersLost: TakeCommand(input); break;
             case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
+            case LongestStopChanged stop:
+                _self.LongestStop = stop.Longest;
+                _step.Changed = true;
+                break;
             case LinksChanged links: _listening.Take(links); break;
             case ExclusionNotice notice: _dismissal.Take(notice, serves: _groups.Table.Running > 0); break;
             case PortalRevoked revoked: _dismissal.Take(revoked, serves: _groups.Table.Running > 0); break;

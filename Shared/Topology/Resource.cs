@@ -35,11 +35,11 @@ public abstract record Resource
     [JsonPropertyName("clone")]
     public bool OnEveryMember { get; init; }
 
-    /// <value>20,000 by default.</value>
-    public int StartTimeoutMs { get; set; } = 20_000;
+    /// <value>20,000 by default, which stands for the time of its unit or OCF agent, if that is longer.</value>
+    public int StartTimeoutMs { get; set; } = ResourceTimeouts.OmittedMs;
 
-    /// <value>20,000 by default.</value>
-    public int StopTimeoutMs { get; set; } = 20_000;
+    /// <value>20,000 by default, which stands for the time of its unit, OCF agent or guest, if that is longer.</value>
+    public int StopTimeoutMs { get; set; } = ResourceTimeouts.OmittedMs;
 
     /// <value>10,000 by default; 0: never monitored.</value>
     public int MonitorIntervalMs { get; set; } = 10_000;

@@ -75,6 +75,7 @@ public sealed partial class AgentProcess
         Attributes = null,
         Watchdogs = [],
         Boot = 0,
+        LongestStop = TimeSpan.Zero,
         LeaseReleased = false,
         AcceptsRelease = false,
         Groups =

@@ -11,7 +11,8 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// that has vanished here may run elsewhere by now.
 /// </summary>
 internal sealed class GroupRestarts(
-    StepContext step, ClusterConfig cluster, PeerTable peers, LocalGroups groups, GroupControl control, GroupProbes probes)
+    StepContext step, ClusterConfig cluster, PeerTable peers, LocalGroups groups, GroupControl control, GroupProbes probes,
+    StopLimits stopLimits)
 {
     /// <summary>When the next deferred restart stops waiting.</summary>
     public Instant NextDeadline
@@ -60,7 +61,7 @@ internal sealed class GroupRestarts(
         }
 
         var stopsMs = cluster.Topology.Groups.Where(other => GroupOrder.Follows(other.Name, group.Name, cluster.Group))
-            .Sum(other => other.Resources.Where(r => !r.EndsWithLease).Sum(r => (long)r.StopTimeoutMs));
+            .Sum(other => stopLimits.Anywhere(other).TotalMilliseconds);
         group.DeferredRestart = new(from, Round: null, step.Now + cluster.Deadtime + TimeSpan.FromMilliseconds(stopsMs), PassesOn: true);
         step.Changed = true;
     }

@@ -19,7 +19,8 @@ internal sealed class NodeGroups
         Table = new LocalGroups(cluster, self);
         Probes = new GroupProbes(step, cluster, peers, Table);
         Control = new GroupControl(step, cluster, peers, Table, Probes);
-        _restarts = new GroupRestarts(step, cluster, peers, Table, Control, Probes);
+        StopLimits = new StopLimits(cluster, self, peers);
+        _restarts = new GroupRestarts(step, cluster, peers, Table, Control, Probes, StopLimits);
         _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
         Carriers = new CarrierLosses(step, cluster, peers, needsMajority, Table, _failures);
         _handMigrations = new HandMigrations(step, peers, _failures);
@@ -41,6 +42,8 @@ internal sealed class NodeGroups
     public GroupProbes Probes { get; }
 
     public GroupControl Control { get; }
+
+    public StopLimits StopLimits { get; }
 
     public GroupRevisions Revisions { get; }
 

@@ -81,6 +81,9 @@ public sealed record Heartbeat
     /// <summary>The longest grant that the sender ever gave, if that is longer than the one for <see cref="Lease"/>; else zero.</summary>
     public TimeSpan LongestGrant { get; init; }
 
+    /// <summary>The time that the sender allows for the stop of its slowest group. Zero without services, and from older agents.</summary>
+    public TimeSpan LongestStop { get; init; }
+
     public ImmutableArray<MoveEntry> Moves { get; init; } = [];
 
     public ImmutableArray<FenceEntry> Fenced { get; init; } = [];
@@ -128,7 +131,7 @@ public sealed record Heartbeat
             && VotesClosed == earlier.VotesClosed && Votes == earlier.Votes && SameGrantees(earlier.OpenGrants)
             && LongestGrant == earlier.LongestGrant && Fenced.Length == 0 && earlier.Fenced.Length == 0
             && Same(Replicas, earlier.Replicas) && Attributes == earlier.Attributes
-            && Same(Watchdogs, earlier.Watchdogs)
+            && Same(Watchdogs, earlier.Watchdogs) && LongestStop == earlier.LongestStop
             && Same(Groups, earlier.Groups) && Same(Orders, earlier.Orders) && Same(Moves, earlier.Moves);
     }
 

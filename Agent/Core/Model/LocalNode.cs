@@ -18,6 +18,9 @@ internal sealed class LocalNode(NodeStart start, Instant started)
     /// <summary>No group is placed here. A dismissed node reports this too, so that older coordinators pass it over.</summary>
     public bool Standby => StandbyRequested || Dismissed;
 
+    /// <inheritdoc cref="Heartbeat.LongestStop"/>
+    public TimeSpan LongestStop { get; set; }
+
     public short PingScore { get; set; }
 
     /// <summary>The ping group of the quorum policy answers here.</summary>

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Fencing;
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
@@ -12,7 +13,8 @@ namespace ClusterPortal.Agent.Core.Replication;
 /// The nodes whose database server may run although the attributes show none: an absent node may be holding it, and one that has just
 /// returned has not published it yet. Such a standby can confirm commits without counting a start.
 /// </summary>
-internal sealed class UnseenCopies(StepContext step, ClusterConfig cluster, PeerTable peers, ViewAgreement views, Fencer fencer)
+internal sealed class UnseenCopies(
+    StepContext step, ClusterConfig cluster, PeerTable peers, ViewAgreement views, Fencer fencer, StopLimits stopLimits)
 {
     private ViewId _view = ViewId.None;
     private Instant _leaselessSince;
@@ -53,7 +55,9 @@ internal sealed class UnseenCopies(StepContext step, ClusterConfig cluster, Peer
             absent = CouldHold(other) ? absent.With(other) : absent;
         if (absent.IsEmpty || _longestHold == TimeSpan.Zero)
             return NodeSet.None;
-        var stopsMs = cluster.Order.Clones.SelectMany(group => group.Resources).Sum(clone => (long)clone.StopTimeoutMs);
+        var stopsMs = 0.0;
+        foreach (var other in absent)
+            stopsMs = Math.Max(stopsMs, cluster.Order.Clones.Sum(clone => stopLimits.Of(clone, other).TotalMilliseconds));
         NextDeadline = _leaselessSince + LeaseMath.OnAnotherClock(_longestHold + TimeSpan.FromMilliseconds(stopsMs));
         return NextDeadline > step.Now ? absent - fencer.Off(absent, views.Accepted.Members) : NodeSet.None;
     }

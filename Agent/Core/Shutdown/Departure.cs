@@ -65,7 +65,7 @@ internal sealed class Departure(
 
     /// <summary>A start that is under way and then the stop, each with the status calls around it.</summary>
     private static long LongestMs(Resource resource) =>
-        resource.EndsWithLease ? 0 : (long)resource.StartTimeoutMs + resource.StopTimeoutMs + (4L * resource.MonitorTimeoutMs)
+        resource.EndsWithLease ? 0 : ResourceTimeouts.LongestStartAndStopMs(resource) + (4L * resource.MonitorTimeoutMs)
             + (resource is VmResource { AllowMigrate: true } machine ? machine.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs : 0);
 
     /// <summary>

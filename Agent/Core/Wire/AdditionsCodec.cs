@@ -46,6 +46,11 @@ internal static class AdditionsCodec
         GroupDetailsCodec.WriteEdits(ref writer, packet.Groups);
         AttributeCodec.Write(ref writer, packet.Attributes);
         GroupDetailsCodec.WriteLinks(ref writer, packet.Groups);
+
+        start = writer.Written;
+        if (packet.LongestStop > TimeSpan.Zero)
+            writer.Duration(packet.LongestStop);
+        writer.Wrap(HeartbeatAdditions.LongestStop, start);
     }
 
     /// <summary>Reads to the end of the packet.</summary>
@@ -76,6 +81,7 @@ internal static class AdditionsCodec
     private static bool IsLeftOut(byte tag, in Additions read) => tag switch
     {
         HeartbeatAdditions.LongestGrant => read.LongestGrant == TimeSpan.Zero,
+        HeartbeatAdditions.LongestStop => read.LongestStop == TimeSpan.Zero,
         HeartbeatAdditions.Boot => read.Boot == 0,
         HeartbeatAdditions.Release => !read.LeaseReleased && !read.AcceptsRelease,
         _ => false,
@@ -106,6 +112,7 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.Edits: GroupDetailsCodec.ReadEdits(ref reader, groups, end); break;
             case HeartbeatAdditions.Attributes: read.Attributes = AttributeCodec.Read(ref reader); break;
             case HeartbeatAdditions.Links: GroupDetailsCodec.ReadLinks(ref reader, groups, end); break;
+            case HeartbeatAdditions.LongestStop: read.LongestStop = reader.Duration(); break;
             default: reader.Take(end - reader.Position); break;
         }
     }
@@ -115,7 +122,7 @@ internal static class AdditionsCodec
 internal record struct Additions(
     TimeSpan LongestGrant, ImmutableArray<MoveEntry> Moves, ImmutableArray<FenceEntry> Fenced, NodeSet Polls, uint Boot,
     ImmutableArray<ReplicaEntry> Replicas, bool LeaseReleased, bool AcceptsRelease, ImmutableArray<WatchdogEntry> Watchdogs,
-    AttributeEntry? Attributes);
+    AttributeEntry? Attributes, TimeSpan LongestStop);
 
 /// <summary>The tags. A number is never used again.</summary>
 internal static class HeartbeatAdditions
@@ -137,4 +144,5 @@ internal static class HeartbeatAdditions
     public const byte Edits = 17;
     public const byte Attributes = 18;
     public const byte Links = 19;
+    public const byte LongestStop = 20;
 }

@@ -103,6 +103,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Fenced = additions.Fenced,
             Polls = additions.Polls,
             Boot = additions.Boot,
+            LongestStop = additions.LongestStop,
             Replicas = additions.Replicas,
             Attributes = additions.Attributes,
             Watchdogs = additions.Watchdogs,
