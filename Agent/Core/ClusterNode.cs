@@ -274,8 +274,8 @@ public sealed partial class ClusterNode
             case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
             case LongestStopChanged stop:
+                _step.Changed |= _self.LongestStop != stop.Longest;
                 _self.LongestStop = stop.Longest;
-                _step.Changed = true;
                 break;
             case LinksChanged links: _listening.Take(links); break;
             case ExclusionNotice notice: _dismissal.Take(notice, serves: _groups.Table.Running > 0); break;

@@ -62,6 +62,7 @@ internal sealed record ActionOrigin(
             Findings = status => relocation.Findings(status).Concat(plan.Findings(status)),
             Stopped = status => relocation.Stopped(status).Union(plan.Stopped(status), StringComparer.Ordinal),
             ThroughWithin = relocation.Within > plan.ThroughWithin ? relocation.Within : plan.ThroughWithin,
+            IsUnderWay = status => plan.IsUnderWay(status) || relocation.IsUnderWay(status),
         };
     }
 }

@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status.Changes;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status;
 
@@ -21,7 +22,9 @@ public sealed class ServiceWatch
     /// <summary>Beyond the deadtime, after which a lost node is no member and the others' reports are enough.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestRepair = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(15);
+
+    /// <summary>It outlasts a start that hangs until the cap on a unit's own time, so that such a change is still undone.</summary>
+    private static readonly TimeSpan Longest = TimeSpan.FromMilliseconds(ResourceTimeouts.LongestOwnMs) + TimeSpan.FromMinutes(10);
 
     private readonly ClusterView _before;
     private readonly TopologyPlan _plan;

@@ -28,7 +28,7 @@ public static class MetadataRules
             [("start", resource.StartTimeoutMs), ("stop", resource.StopTimeoutMs), ("monitor", resource.MonitorTimeoutMs)];
         foreach (var (action, ms) in limits)
         {
-            if (metadata.TimeoutMs(action) is { } advised && ms < advised)
+            if (metadata.TimeoutMs(action) is { } advised && ResourceTimeouts.FallsShort(action, ms, advised))
                 problems.Add(Warning($"{at}/{action}TimeoutMs", DraftFinding.TimeoutBelowAdvice,
                     $"{agent} recommends {advised} ms for {action}, and {resource.Name} allows {ms} ms."));
         }

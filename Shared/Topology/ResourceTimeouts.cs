@@ -36,5 +36,12 @@ internal static class ResourceTimeouts
         return (long)StartMs(resource, own) + StopMs(resource, own);
     }
 
+    /// <summary>That action of an OCF agent would get less time than the agent recommends.</summary>
+    public static bool FallsShort(string action, int declaredMs, int advisedMs)
+    {
+        var followsAdvice = action is "start" or "stop" && declaredMs == OmittedMs;
+        return advisedMs > (followsAdvice ? LongestOwnMs : declaredMs);
+    }
+
     private static int Capped(TimeSpan? own, int leastMs) => (int)Math.Clamp(own?.TotalMilliseconds ?? 0, leastMs, LongestOwnMs);
 }

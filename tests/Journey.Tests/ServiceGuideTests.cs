@@ -15,4 +15,11 @@ public sealed class ServiceGuideTests(ITestOutputHelper output)
         using var lab = new GuideLab($"docs/guides/{page}", output);
         lab.Follow();
     }
+
+    [Fact]
+    public void Slow_stops_and_recoveries_get_their_time_and_a_hung_stop_is_fenced()
+    {
+        using var lab = new GuideLab("tests/Guides/slow-services.md", output);
+        lab.Follow();
+    }
 }

@@ -51,7 +51,7 @@ internal sealed class RevisionHistory
 
     /// <summary>
     /// A running group needs no restart for the difference: tables and checks follow by themselves, and timeouts count from the next
-    /// start.
+    /// action.
     /// </summary>
     public static bool SameRun(IReadOnlyList<Resource> a, IReadOnlyList<Resource> b) =>
         ReferenceEquals(a, b) || a.Select(AsRun).SequenceEqual(b.Select(AsRun), StringComparer.Ordinal);

@@ -11,7 +11,10 @@ internal sealed class CloneControl(LocalCopy copy)
 {
     private static CancellationToken None => CancellationToken.None;
 
-    private TimeSpan StopTimeout => TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs);
+    /// <value>A primary with an older agent counts on the topology's time for the end of a standby that is cut off.</value>
+    private TimeSpan StopTimeout => copy is { Session.IsOnline: false, Host.Database: IDiskDatabase }
+        ? copy.Host.DeclaredStopTimeout
+        : TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs);
 
     /// <summary>A primary that the cluster holds is left alone. Any other primary loses its role first.</summary>
     /// <param name="deadline">Of a recovery in place.</param>
@@ -81,7 +84,7 @@ internal sealed class CloneControl(LocalCopy copy)
     {
         var admission = new CopyAdmission(copy);
         copy.Watch.Pause();
-        var found = await admission.Inspect(copy.Shorten(longest, deadline));
+        var found = await admission.Inspect(copy.Shorten(longest, deadline), mayOverrun: deadline is null);
         var result = found.Failure is { } failure ? ActionResult.Failed(failure)
             : await copy.Act(CopyAction.Start, longest, None, () => admission.Admit(found.Reading), deadline);
         if (copy.Watch.IsPaused)

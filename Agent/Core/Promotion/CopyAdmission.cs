@@ -10,7 +10,7 @@ internal sealed class CopyAdmission(LocalCopy copy)
     private CopyComparison Copies => copy.Watch.Copies;
 
     /// <summary>Before the copy asks for its turn, because this can take long.</summary>
-    public async Routine<DataInspection> Inspect(TimeSpan longest)
+    public async Routine<DataInspection> Inspect(TimeSpan longest, bool mayOverrun)
     {
         if (copy.Host.Database is not IDiskDatabase disk)
             return new(Reading: null);
@@ -22,7 +22,7 @@ internal sealed class CopyAdmission(LocalCopy copy)
             return new(Reading: null, reason);
         if (Copies.Primary is { } primary && Copies.FactsOf(primary) is null && control.CrashedAsPrimary)
             return new(Reading: null, $"it may have diverged, and the agent of {primary} is too old to tell. Upgrade it, or run rebuild");
-        var found = Copies.Record is null && control.WasShutDown ? new(Reading: null) : await disk.Inspect(longest);
+        var found = Copies.Record is null && control.WasShutDown ? new(Reading: null) : await disk.Inspect(longest, mayOverrun);
         return found with { Failure = await Examine(found.Reading) ?? found.Failure };
     }
 

@@ -9,8 +9,11 @@ namespace ClusterPortal.Agent.Core.Promotion;
 /// <summary>What a <see cref="CopyMachine"/> needs from its driver. Routines complete on the machine's thread.</summary>
 public interface ICopyHost
 {
-    /// <value>As it runs here, which counts for more than a newer revision.</value>
+    /// <value>As it runs here, which counts for more than a newer revision. Its timeouts are those in force.</value>
     OcfResource Clone { get; }
+
+    /// <value>As the topology shows it, without the OCF agent's advice.</value>
+    TimeSpan DeclaredStopTimeout => TimeSpan.FromMilliseconds(Clone.StopTimeoutMs);
 
     /// <value>Those that may run a copy.</value>
     IReadOnlyList<string> Nodes { get; }
@@ -56,6 +59,9 @@ public sealed record AgentCall(string Verb, TimeSpan Longest, CloneStep? Step = 
 
     /// <value>For a recurring monitor.</value>
     public CopyRole? Role { get; init; }
+
+    /// <value>Asked from any thread: whether a recovery that makes progress may outlast <see cref="Longest"/>. Null: never.</value>
+    public Func<bool>? MayOverrun { get; init; }
 
     public static string VerbOf(CopyAction action) => action.ToString().ToLowerInvariant();
 

@@ -35,7 +35,8 @@ public interface IDiskDatabase : IDatabase
     Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes);
 
     /// <summary>Finds the end of a stopped copy's log by replaying it, out of reach of clients and the primary.</summary>
-    Routine<DataInspection> Inspect(TimeSpan longest);
+    /// <param name="mayOverrun">The time counts from the replay's last progress.</param>
+    Routine<DataInspection> Inspect(TimeSpan longest, bool mayOverrun);
 
     /// <summary>No process of the server is left.</summary>
     Routine<bool> HasEnded();

@@ -179,7 +179,11 @@ internal sealed class LocalCopy
 
         var verb = AgentCall.VerbOf(action);
         var couldNotRun = Word.CannotRun;
-        var end = await RunAction(action, new(verb, Shorten(timeout, deadline), step), cancellation);
+        var call = new AgentCall(verb, Shorten(timeout, deadline), step)
+        {
+            MayOverrun = deadline is null ? RecoveryPatience.For(action, Clone, Session) : null,
+        };
+        var end = await RunAction(action, call, cancellation);
         if (!end.Ok && undo is not null)
             await undo();
         if (action == CopyAction.Promote && WasKilled(end))

@@ -66,6 +66,7 @@ internal sealed class Departure(
     /// <summary>A start that is under way and then the stop, each with the status calls around it.</summary>
     private static long LongestMs(Resource resource) =>
         resource.EndsWithLease ? 0 : ResourceTimeouts.LongestStartAndStopMs(resource) + (4L * resource.MonitorTimeoutMs)
+            + (resource is OcfResource { Coordinated: true } ? ResourceTimeouts.LongestOwnMs : 0) // a recovery may overrun
             + (resource is VmResource { AllowMigrate: true } machine ? machine.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs : 0);
 
     /// <summary>

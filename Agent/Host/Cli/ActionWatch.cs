@@ -150,6 +150,7 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
             Failure = now => move.Failure(now) ?? FailedStop(ClusterView.Of(now), groups),
             WaitsFor = now => request.WaitsFor(now) ?? (IsBlind(ClusterView.Of(now)) ? null : move.WaitsFor(now)),
             ThroughWithin = move.Within,
+            IsUnderWay = move.IsUnderWay,
         };
         var end = ClusterView.Of(await RollOutAsync(action));
         Conclude(move, end, groups, IsBlind(end));

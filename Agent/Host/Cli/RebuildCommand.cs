@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.State.Control;
@@ -94,7 +95,8 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
     {
         var all = topology.Groups.SelectMany(group => group.Resources.OfType<OcfResource>(), (group, clone) => (group, clone))
             .Where(one => one.clone is { Coordinated: true, Type: "pgsqlms" }).ToList();
-        return all.Find(one => one.clone.Name == name) is { clone: not null } found ? found
+        return all.Find(one => one.clone.Name == name) is { clone: not null } found
+            ? (found.group, new ActionTimeouts(() => topology).InForce(found.clone))
             : throw new AgentException(all is [] ? "rebuild needs a coordinated clone of the pgsqlms agent, and this cluster has none."
                 : $"There is no PostgreSQL clone {name}. Give one of: {string.Join(", ", all.Select(one => one.clone.Name))}.");
     }

@@ -55,6 +55,8 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     /// <value>Null: the agent does not run under systemd.</value>
     public ShutdownOrder? Order { get; init; }
 
+    public ActionTimeouts Timeouts { get; init; } = new(() => null);
+
     public ILogger Log { get; init; } = NullLogger.Instance;
 
     /// <value>What was started here, or could not be stopped. Readable from any thread.</value>
@@ -87,10 +89,10 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             var refusal = WaitForAccess?.Invoke(group, resource);
             Started?.Add(group, resource);
             var (began, adopts) = (LeaseClock.Now, refusal is null && _probes.TakeFound(group, resource));
-            var control = Control(resource);
+            var control = ControlToAct(resource);
             refusal ??= adopts ? control.Adopt(_end.Token) : confirms ? control.Start(_end.Token) : control.Launch();
             if (refusal is null && !adopts && !confirms)
-                _unconfirmed[resource] = began + TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
+                _unconfirmed[resource] = control.ConfirmBy(began);
             if (refusal is null && !adopts)
                 Times.Started(group, resource.Name, LeaseClock.Now - began);
             if (refusal is not null || confirms)
@@ -255,8 +257,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
                 return;
             var runs = word.Condition is ResourceCondition.Running;
             var since = monitoring.TransitionSince ?? LeaseClock.Now;
-            if (!runs && word.InTransition && monitoring.Well
-                && LeaseClock.Now - since < TimeSpan.FromMilliseconds((long)resource.StopTimeoutMs + resource.StartTimeoutMs))
+            if (!runs && word.InTransition && monitoring.Well && LeaseClock.Now - since < LongestRestart(resource))
             {
                 Say(group, resource, GroupState.Starting, word.Detail);
                 MonitorLater(monitoring with { TransitionSince = since });
@@ -293,8 +294,25 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     private Sentence? Confirm(Resource resource) =>
         _unconfirmed.TryRemove(resource, out var until) ? Control(resource).Confirm(until, _end.Token) : null;
 
-    private ResourceControl Control(Resource resource) =>
-        new(resource, ResourceKinds.Of(resource, new KindSurroundings(kernel, node, nodes()) { Copies = Copies })!, _history);
+    private TimeSpan LongestRestart(Resource resource)
+    {
+        var timed = Timeouts.InForce(resource);
+        return TimeSpan.FromMilliseconds((long)timed.StopTimeoutMs + timed.StartTimeoutMs);
+    }
+
+    /// <summary>For a status call, which needs none of the resource's own times.</summary>
+    private ResourceControl Control(Resource resource) => ControlOf(Timeouts.Declared(resource));
+
+    private ResourceControl ControlToAct(Resource resource) => ControlOf(Timeouts.InForce(resource));
+
+    private ResourceControl ControlOf(Resource timed)
+    {
+        var around = new KindSurroundings(kernel, node, nodes()) { Copies = Copies, WithTimeouts = Timeouts.InForce };
+        return new(timed, ResourceKinds.Of(timed, around)!, _history)
+        {
+            ConfirmWithin = TimeSpan.FromMilliseconds(Timeouts.Declared(timed).StartTimeoutMs),
+        };
+    }
 
     private Worker Of(string group) => _workers.GetOrAdd(group, name => new Worker("group " + name));
 
@@ -333,7 +351,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         _kept.TryRemove(resource, out _);
         return Order is null ? Stop() : ShutdownOrder.Release(resource, Stop);
 
-        Sentence? Stop() => GroupConditions.OnlyMonitors(resource) ? null : stop(Control(resource));
+        Sentence? Stop() => GroupConditions.OnlyMonitors(resource) ? null : stop(ControlToAct(resource));
     }
 
     private void Forget(string group, Resource resource)

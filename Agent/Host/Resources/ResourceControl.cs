@@ -20,12 +20,22 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     private readonly HungStart _hungStart = new(resource);
     private readonly TimeSpan _stopTimeout = TimeSpan.FromMilliseconds(resource.StopTimeoutMs);
 
+    /// <value>
+    /// For the status to confirm a start that has ended. A unit's own time is for a start under way, and would only delay the failover of
+    /// a daemon that has died at once.
+    /// </value>
+    public TimeSpan ConfirmWithin { get; init; } = TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
+
     /// <summary>Null when it runs, or why not.</summary>
     public Sentence? Start(CancellationToken cancellation = default)
     {
-        var until = LeaseClock.Now + TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
-        return Launch() ?? Confirm(until, cancellation);
+        var began = LeaseClock.Now;
+        return Launch() ?? Confirm(ConfirmBy(began), cancellation);
     }
+
+    /// <summary>For a <see cref="Launch"/> that has ended now.</summary>
+    public Instant ConfirmBy(Instant began) =>
+        Instant.Min(began + TimeSpan.FromMilliseconds(resource.StartTimeoutMs), LeaseClock.Now + ConfirmWithin);
 
     /// <summary>Runs the start, which then needs <see cref="Confirm"/>. Null, or why it failed.</summary>
     public Sentence? Launch()

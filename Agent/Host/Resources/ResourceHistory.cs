@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Shared.Topology;
@@ -29,6 +30,6 @@ internal sealed class ResourceHistory
 
     /// <summary>Its last status said "stopped", and is as recent as a standby's probes keep it. True once for each status.</summary>
     public bool TakeStopped(Resource resource) => _seenStopped.TryRemove(resource.Name, out var seen)
-        && ReferenceEquals(seen.Declared, resource)
+        && Planner.SameRun(seen.Declared, resource)
         && LeaseClock.Now < seen.At + TimeSpan.FromMilliseconds(2L * resource.MonitorIntervalMs);
 }

@@ -14,6 +14,7 @@ namespace ClusterPortal.Agent.Host.Resources;
 internal sealed class ResourcesPart : IReportSource, IDisposable
 {
     private readonly PromotableCopies _copies;
+    private readonly StopSurvey _stops;
 
     /// <param name="isInCharge">False while the node only observes a predecessor.</param>
     public ResourcesPart(StatePart state, Func<bool> isInCharge)
@@ -35,6 +36,7 @@ internal sealed class ResourcesPart : IReportSource, IDisposable
         (_copies.Coordinated, state.Events.Flaps.IsCopy) = (Coordinated.MachineOf, Coordinated.IsCopyOrRole);
         Fencing = new(state, HasLeftOvers);
         Programs = NewRunner(state);
+        _stops = new(state.Node, Programs.Timeouts, _copies.Started, state.Loop.Post);
         LeftOvers = new(Programs, state.Node, keep: host.Watchdog is null, state.Log<LeftOverPrograms>())
         {
             Unrecorded = host.State.PredatesStartRecords(),
@@ -63,6 +65,8 @@ internal sealed class ResourcesPart : IReportSource, IDisposable
     {
         Fencing.Watch.Follow(topology);
         Replicas.Follow(topology);
+        Programs.Timeouts.Follow();
+        _stops.Follow(topology);
     }
 
     public NodeReport AddTo(NodeReport report) => Coordinated.AddTo(report with
@@ -80,6 +84,7 @@ internal sealed class ResourcesPart : IReportSource, IDisposable
 
     public void Dispose()
     {
+        _stops.Dispose();
         Replicas.Dispose();
         Fencing.Dispose();
         LeftOvers.Dispose();
@@ -98,6 +103,7 @@ internal sealed class ResourcesPart : IReportSource, IDisposable
             Started = _copies.Started,
             Log = state.Log<ProgramRunner>(),
             Copies = _copies,
+            Timeouts = new(state.Topology),
             WaitForAccess = Fencing.Unfencing.WaitForAccess,
             Order = ShutdownOrder.Here(state.Log<ShutdownOrder>()),
         };

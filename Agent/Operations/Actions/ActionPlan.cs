@@ -31,6 +31,9 @@ internal sealed record ActionPlan(string Subject)
     /// <value>How long that may take.</value>
     public TimeSpan ThroughWithin { get; init; } = UsuallyThroughWithin;
 
+    /// <value>An agent is starting or stopping what is waited for. That time does not count, because it has its own limit there.</value>
+    public Func<ClusterStatus, bool> IsUnderWay { get; init; } = static _ => false;
+
     /// <value>Why waiting any longer is useless; null: it is not.</value>
     public Func<ClusterStatus, Sentence?> Failure { get; init; } = static _ => null;
 
@@ -103,5 +106,6 @@ internal sealed record ActionPlan(string Subject)
         Findings = relocation.Findings,
         Stopped = relocation.Stopped,
         ThroughWithin = relocation.Within,
+        IsUnderWay = relocation.IsUnderWay,
     };
 }

@@ -184,6 +184,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             Failure = relocation.Failure,
             Withdrawal = now => Withdrawals.OfRunningGroup(status, now, group),
             ThroughWithin = relocation.Within,
+            IsUnderWay = relocation.IsUnderWay,
         });
     }
 
@@ -199,6 +200,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             Command = new(default, request.Kind, group),
             WaitsFor = now => failed.Where(n => IsUncleared(now, n, group) || GroupOn(now, n, group)?.State == GroupState.Stopping)
                 .Select(n => (Sentence)$"{n} has not cleared the failure yet").FirstOrDefault(),
+            IsUnderWay = now => failed.Exists(n => GroupOn(now, n, group)?.State == GroupState.Stopping),
         });
     }
 

@@ -43,6 +43,7 @@ internal sealed class InServicePlanner(ClusterView before, string node)
             Findings = now => relocation.Findings(now).Concat(LeftAsItWas(ClusterView.Of(now))),
             Shortfall = now => Shortfall(ClusterView.Of(now)),
             ThroughWithin = relocation.Within,
+            IsUnderWay = relocation.IsUnderWay,
         };
     }
 

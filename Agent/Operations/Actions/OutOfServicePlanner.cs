@@ -63,6 +63,7 @@ internal sealed class OutOfServicePlanner(ClusterView before, string node, Reser
             Findings = now => relocation.Findings(now).Append((Sentence)$"{node} can be switched off."),
             Stopped = relocation.Stopped,
             ThroughWithin = LongestDrain + relocation.Within,
+            IsUnderWay = relocation.IsUnderWay,
         };
 
         Sentence? WaitsFor(ClusterStatus now) =>

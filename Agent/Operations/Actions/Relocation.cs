@@ -38,6 +38,13 @@ internal sealed class Relocation
             + (LiveMigration.MachineOf(group.Declared.Resources) is { } vm ? vm.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs : 0))
         .DefaultIfEmpty().Max());
 
+    /// <summary>
+    /// The topology shows neither a resource's own time nor that of a recovery. Retries do not count, because they may never end.
+    /// </summary>
+    public bool IsUnderWay(ClusterStatus now) => ClusterView.Of(now).Reports.SelectMany(node => node.Groups)
+        .Where(report => _groups.Contains(report.Group) && !report.IsHeld())
+        .Any(report => report is { State: GroupState.Stopping } or { State: GroupState.Starting, FailCount: 0 });
+
     /// <summary>Null: every group that can run serves.</summary>
     public Sentence? WaitsFor(ClusterStatus now)
     {

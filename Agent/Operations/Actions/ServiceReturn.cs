@@ -20,6 +20,7 @@ internal static class ServiceReturn
             WaitsFor = now => WaitsForGroups(ClusterView.Of(now), node, groups) ?? WaitsForServers(now, drained),
             Failure = now => WaitsForOperator(ClusterView.Of(now), groups),
             ThroughWithin = relocation.Within,
+            IsUnderWay = relocation.IsUnderWay,
             Afterwards = (now, hasFailed) => hasFailed ? null : MoveBack(ClusterView.Of(now), node, groups),
         };
     }

@@ -10,6 +10,9 @@ namespace ClusterPortal.Agent.Operations.Rollouts;
 /// </summary>
 internal sealed class ActionRollout(IActionHost host)
 {
+    /// <summary>After this long, even the time of starts and stops counts against a step's limit.</summary>
+    private static readonly TimeSpan LongestUnderWay = TimeSpan.FromHours(1);
+
     /// <value>The operator's limit for each step, if there is one.</value>
     public TimeSpan? Limit { get; init; }
 
@@ -56,14 +59,19 @@ internal sealed class ActionRollout(IActionHost host)
     {
         var limit = Limit ?? step.ThroughWithin;
         var began = host.Elapsed;
+        var lookedAt = began;
+        var underWay = TimeSpan.Zero;
         while (true)
         {
             var now = (await host.LookAsync()).WithoutWatch();
             var result = step.Next(now);
             if (result is not ActionStep.Waiting waiting)
                 return (result, now);
-            if (host.Elapsed - began > limit)
-                return (new ActionStep.TimedOut(waiting.For, limit), now);
+            if (Limit is null && underWay < LongestUnderWay && step.IsUnderWay(now))
+                underWay += host.Elapsed - lookedAt;
+            lookedAt = host.Elapsed;
+            if (lookedAt - began > limit + underWay)
+                return (new ActionStep.TimedOut(waiting.For, limit + underWay), now);
             await host.PauseAsync(waiting.For);
         }
     }

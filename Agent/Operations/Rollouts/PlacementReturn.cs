@@ -39,7 +39,7 @@ internal sealed class PlacementReturn(IReadOnlyDictionary<string, string> owners
     public List<AgentCommand> Next(ClusterView view, TimeSpan age) =>
     [
         .. _open.ToList().Select(one => _pinnedUntil.TryGetValue(one.Key, out var until)
-            ? Release(view, one.Key, one.Value, isLate: age > until)
+            ? Release(view, one.Key, one.Value, isLate: age > until && !new Relocation(view, [one.Key]).IsUnderWay(view.Status))
             : Move(view, one.Key, one.Value, age)).OfType<AgentCommand>(),
     ];
 

@@ -38,8 +38,12 @@ public sealed record AgentFields(IReadOnlyList<AgentParameter> Main, IReadOnlyLi
         string[] actions = ["start", "stop", "monitor"];
         return
         [
-            .. actions.Select(action => (Field: action + "TimeoutMs", Ms: metadata.TimeoutMs(action) ?? 0))
-                .Where(t => int.TryParse(part[t.Field]?.ToString(), CultureInfo.InvariantCulture, out var now) && now < t.Ms),
+            .. from action in actions
+               let field = action + "TimeoutMs"
+               let advised = metadata.TimeoutMs(action) ?? 0
+               where int.TryParse(part[field]?.ToString(), CultureInfo.InvariantCulture, out var now)
+                   && ResourceTimeouts.FallsShort(action, now, advised)
+               select (field, advised),
         ];
     }
 

@@ -170,6 +170,7 @@ internal static class Packets
             Watchdogs = small % 3 == 0 && lease > TimeSpan.Zero ? [new("absent", lease), new("away", HeartbeatCodec.MaxDuration)] : [],
             Polls = parts.up & parts.partition,
             Boot = (uint)numbers[1],
+            LongestStop = small % 7 == 0 ? lease : TimeSpan.Zero,
             LeaseReleased = (numbers[1] & 1) != 0,
             AcceptsRelease = (numbers[1] & 2) != 0,
         };
@@ -232,7 +233,8 @@ internal static class Packets
         System.Text.Json.JsonSerializer.Serialize(packet.Attributes),
         string.Join(' ', packet.Replicas.Select(entry => Text(entry.Record) + entry.Stored)),
         string.Join(' ', packet.Watchdogs),
-        $"{packet.LongestGrant.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");
+        $"{packet.LongestGrant.Ticks} {packet.LongestStop.Ticks}",
+        $"{string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");
 
     private static AttributeEntry Attributes(ulong number, ulong bits)
     {

@@ -52,7 +52,7 @@ public sealed partial class MetadataTests(ITestOutputHelper output)
         {
             Name = "data",
             Type = "Filesystem",
-            StartTimeoutMs = 60_000,
+            StopTimeoutMs = 30_000,
             MonitorTimeoutMs = 40_000,
             Parameters = new Dictionary<string, string> { ["device"] = "/dev/x", ["fstype"] = "xfs", ["dir"] = "/", ["fast_stop"] = "2" },
         };

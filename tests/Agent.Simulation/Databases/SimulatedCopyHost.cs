@@ -94,7 +94,7 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
     public Routine<ControlFile> ReadControlFile() => Answer(() =>
         new ControlFile(server.WasShutDown ? server.Read() : server.Read() with { Applied = 0 }, server.WasShutDown, Status == 9));
 
-    public async Routine<DataInspection> Inspect(TimeSpan longest)
+    public async Routine<DataInspection> Inspect(TimeSpan longest, bool mayOverrun)
     {
         if (server is { WasShutDown: true, WasPrimary: true })
             return new(server.Read());

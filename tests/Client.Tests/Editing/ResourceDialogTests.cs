@@ -15,7 +15,7 @@ public sealed class ResourceDialogTests : DialogCircuit
             new("old", "string", "", []) { Deprecated = true },
             new("mode", "select", "", ["sync", "async"]),
         ],
-        [new("start", 120_000), new("monitor", 5_000)]);
+        [new("start", 120_000), new("monitor", 45_000)]);
 
     [Fact]
     public void A_resource_is_added_at_the_chosen_place_and_named_after_its_unit()
@@ -82,7 +82,7 @@ public sealed class ResourceDialogTests : DialogCircuit
         Answer("parameters/mode", "sync");
         var added = Assert.IsType<OcfResource>(Apply().Groups[0].Resources[^1]);
         Assert.Equal(["/srv", "sync"], added.Parameters.Values);
-        Assert.Equal((120_000, 20_000), (added.StartTimeoutMs, added.MonitorTimeoutMs));
+        Assert.Equal((20_000, 45_000), (added.StartTimeoutMs, added.MonitorTimeoutMs));
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class ResourceDialogTests : DialogCircuit
         Assert.Equal("password", Field("parameters/pin").GetAttribute("type"));
         Assert.Contains("The agent does not list this parameter.", Page.Markup, StringComparison.Ordinal);
         Press("Use the agent's recommended timeouts");
-        Assert.Equal(120_000, Apply().Groups[1].Resources[0].StartTimeoutMs);
+        Assert.Equal(45_000, Apply().Groups[1].Resources[0].MonitorTimeoutMs);
     }
 
     private void Press(string text) => Page.FindAll("dialog button").Single(button => button.TextContent == text).Click();

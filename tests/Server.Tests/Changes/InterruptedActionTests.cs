@@ -54,6 +54,14 @@ public sealed class InterruptedActionTests
         });
     }
 
+    [Fact]
+    public void A_move_waits_for_a_stop_and_a_start_that_take_longer_than_the_topology_shows()
+    {
+        var site = new Site();
+        site.Cluster.Troubles.Takes = TimeSpan.FromSeconds(100);
+        site.MoveBack(startFails: false, atStep: () => { });
+    }
+
     private sealed class Site
     {
         private static readonly OperationRequest Move = new(OperationKind.Move, Group: "web", Target: "n1");

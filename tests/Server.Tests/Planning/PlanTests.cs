@@ -193,7 +193,7 @@ public sealed class PlanTests(PortalFixture portal)
         var metadata = new AgentMetadata("", [new("datadir", "string", "", []) { Required = true }], [new("stop", 120_000)]);
         lb1.Describes = agent => agent == "ocf:site:db" ? new(Installed: true, metadata) : null;
         lb2.Describes = agent => agent == "ocf:site:db" ? new(Installed: false, Metadata: null) : null;
-        var store = new OcfResource { Name = "store", Provider = "site", Type = "db" };
+        var store = new OcfResource { Name = "store", Provider = "site", Type = "db", StopTimeoutMs = 30_000 };
         var plan = await PlanAsync(_topology with
         {
             Groups = [new Group { Name = "db", Resources = [store] }, .. _topology.Groups],
@@ -202,7 +202,7 @@ public sealed class PlanTests(PortalFixture portal)
         Assert.Equal(
             [
                 "ocf:site:db is not installed on lb2.", "ocf:site:db requires the parameter datadir.",
-                "ocf:site:db recommends 120000 ms for stop, and store allows 20000 ms.",
+                "ocf:site:db recommends 120000 ms for stop, and store allows 30000 ms.",
             ],
             plan.Problems.Where(p => p.Pointer.StartsWith("/groups/0/resources/0/", StringComparison.Ordinal)).Select(p => p.Message));
         Assert.Contains(plan.Notes, note => note.EndsWith("the metadata of fence_apc.", StringComparison.Ordinal));

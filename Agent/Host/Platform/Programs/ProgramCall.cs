@@ -20,6 +20,9 @@ public sealed record ProgramCall(params IReadOnlyList<string> Arguments)
     /// <value>Gets the id of its process, which also names its process group.</value>
     public Action<int>? Started { get; init; }
 
+    /// <value>Null: it is ended at its timeout, whatever it is doing.</value>
+    public Overrun? Overrun { get; init; }
+
     public override string ToString() => string.Join(' ', InlineSecrets.Hide(Arguments));
 }
 

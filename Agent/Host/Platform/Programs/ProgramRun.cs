@@ -38,7 +38,8 @@ public static class ProgramRun
             call.Started?.Invoke(process.Id);
             Feed(process, call.Input);
             using var cancelled = cancellation.Register(() => ProcessSignal.SendToGroup(process.Id, Signal.Terminate));
-            var ended = process.WaitForExit(longest) && !cancellation.IsCancellationRequested;
+            var hasExited = call.Overrun?.Await(process.WaitForExit, longest, cancellation) ?? process.WaitForExit(longest);
+            var ended = hasExited && !cancellation.IsCancellationRequested;
             if (!ended)
                 End(process);
             var trouble = ended ? null

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Core.Routines;
 using ClusterPortal.Agent.Host.Platform.Programs;
@@ -38,7 +39,7 @@ internal sealed class CoordinatedCopies(CopySurroundings around, Func<IEnumerabl
     public Lazy<CopyMachine> MachineOf(OcfResource clone, PrimaryResource? role)
     {
         var (host, machine) = Of(clone);
-        if (role is null)
+        if (role is null || Planner.SameRun(host.Clone, clone))
             host.Clone = clone;
         return machine;
     }

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Core.Routines;
 using ClusterPortal.Agent.Host.Platform.Programs;
@@ -29,7 +30,7 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
     public OcfResource Clone
     {
         get;
-        set => (field, Database) = (value, ReferenceEquals(field, value) ? Database : OffloadedDatabase.Of(value, around.Thread));
+        set => (field, Database) = (value, Planner.SameRun(field, value) ? Database : OffloadedDatabase.Of(value, around.Thread));
     } = clone;
 
     public IDatabase? Database { get; private set; } = OffloadedDatabase.Of(clone, around.Thread);
@@ -41,6 +42,8 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
 
     /// <value>A revision changes it without a restart.</value>
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Declared.NotifyTimeoutMs ?? Declared.MonitorTimeoutMs);
+
+    public TimeSpan DeclaredStopTimeout => TimeSpan.FromMilliseconds(Declared.StopTimeoutMs);
 
     public TimeSpan? Patience =>
         Declared.CommitAlone == true && around.Topology() is { } topology ? TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs) : null;
@@ -81,8 +84,10 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
         ToolProgram.Install(around.ToolFolder);
         Directory.CreateDirectory(around.RunFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         using var tools = new ToolSession(around.RunFolder, around.Client, around.Topology(), Clone, call);
-        var program = Call(new(call.Verb, call.Longest, call.Interval), call.Step, call.Role, tools.SocketPath);
-        var end = ProgramRun.Run(program, call.Longest, either.Token);
+        var overrun = RecoveryOverrun.Of(Clone, call.Verb, call.MayOverrun);
+        var announced = overrun is null ? call.Longest : Overrun.Longest; // pgsqlms gives up by itself after the time that it is told
+        var program = Call(new(call.Verb, announced, call.Interval), call.Step, call.Role, tools.SocketPath);
+        var end = ProgramRun.Run(program with { Overrun = overrun }, call.Longest, either.Token);
         Refused = tools.Refused ?? (call.Verb == "start" ? null : Refused);
         return OcfAgent.ResultOf(end);
     }

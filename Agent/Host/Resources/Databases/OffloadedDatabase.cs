@@ -56,8 +56,8 @@ internal static class OffloadedDatabase
         public Routine<ControlFile> ReadControlFile() =>
             thread.Offload(server.ReadControlFile, _ => new(Reading: null, WasShutDown: false, CrashedAsPrimary: true));
 
-        public Routine<DataInspection> Inspect(TimeSpan longest) =>
-            thread.Offload(() => server.Replay.Inspect(longest), why => new(Reading: null, Sentence.Verbatim(why)));
+        public Routine<DataInspection> Inspect(TimeSpan longest, bool mayOverrun) =>
+            thread.Offload(() => server.Replay.Inspect(longest, mayOverrun), why => new(Reading: null, Sentence.Verbatim(why)));
 
         public Routine<bool> HasEnded() => thread.Offload(() => server.Processes.AreGone, _ => false);
 

@@ -16,6 +16,10 @@ internal sealed class PostgresProcesses(PostgresFiles files, string settings)
 
     public bool AreGone => Find() is [];
 
+    public bool AreStarting => HasStatus("starting");
+
+    public List<int> Titled(params string[] titles) => (Find() ?? []).FindAll(process => titles.Any(title => HasTitle(process, title)));
+
     /// <summary>An immediate shutdown. It writes no checkpoint, which the standbys could no longer receive.</summary>
     /// <returns>False: a process hangs in the kernel, or cannot be examined.</returns>
     public bool End()
@@ -35,8 +39,7 @@ internal sealed class PostgresProcesses(PostgresFiles files, string settings)
     /// </summary>
     public List<int> LeftForArchiving()
     {
-        var lockFile = PromotableCopies.Read(Path.Combine(files.Folder, "postmaster.pid")) ?? "";
-        if (!lockFile.TrimEnd().EndsWith("\nstopping", StringComparison.Ordinal))
+        if (!HasStatus("stopping"))
             return [];
         var left = Find() ?? [];
         var archives = left.Exists(process => HasTitle(process, "archiver"));
@@ -53,6 +56,10 @@ internal sealed class PostgresProcesses(PostgresFiles files, string settings)
         // The archiver leads a process group with its command, which may ignore SIGQUIT.
         archivers.ForEach(archiver => ProcessSignal.SendToGroup(archiver, Signal.Kill));
     }
+
+    /// <summary>The postmaster writes it into the last line of its lock file.</summary>
+    private bool HasStatus(string status) =>
+        (PromotableCopies.Read(Path.Combine(files.Folder, "postmaster.pid")) ?? "").EndsWith("\n" + status, StringComparison.Ordinal);
 
     private static bool HasTitle(int process, string title)
     {

@@ -1,6 +1,5 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Databases;
-using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
@@ -16,7 +15,8 @@ internal sealed class PostgresReplay(PostgresServer server)
     private ulong HiddenPort => server.Port ^ 0x8000;
 
     /// <summary>Finds the end of the copy's own log, without a primary. That also recovers from a crash.</summary>
-    public DataInspection Inspect(TimeSpan longest)
+    /// <param name="mayOverrun">The time counts from the replay's last progress.</param>
+    public DataInspection Inspect(TimeSpan longest, bool mayOverrun = false)
     {
         // Its last record is that checkpoint, and pgsqlms knows the first primary by this state.
         var control = server.ReadControlData();
@@ -24,19 +24,22 @@ internal sealed class PostgresReplay(PostgresServer server)
             return new(clean);
 
         var until = LeaseClock.Now + longest;
-        var start = StartAlone(longest);
+        var overrun = mayOverrun ? new Overrun(new PostgresRecovery(server).HasProgressed) : null;
+        var start = StartAlone(longest, overrun);
         if (!start.Ok)
             return GiveUp(Explain(start, longest));
-        var reading = AwaitEndOfLog(until);
+        var reading = AwaitEndOfLog(Left(), overrun);
         if (reading?.WriteObstacle is { } obstacle)
             return GiveUp($"it cannot replay its log: {obstacle}");
-        var left = until - LeaseClock.Now;
+        var left = Left();
         if (reading is null || left <= TimeSpan.Zero)
             return GiveUp(Explain(start, longest));
-        var stop = ProgramRun.Run(Control(server.Settings, "stop", "-m", "fast"), left);
+        var stop = ProgramRun.Run(Control(server.Settings, "stop", "-m", "fast") with { Overrun = overrun }, left);
         if (!stop.Ok)
             return GiveUp(Explain(stop, longest));
         return new(reading with { HasArchive = server.Setting("restore_command").Output.Trim() is not "" });
+
+        TimeSpan Left() => mayOverrun ? longest : until - LeaseClock.Now;
     }
 
     /// <summary>Runs rewound data until it is consistent. Unlike <see cref="Inspect"/>, this fetches WAL from the primary.</summary>
@@ -55,7 +58,7 @@ internal sealed class PostgresReplay(PostgresServer server)
         return start.Ok ? ProgramRun.Run(Control(folder, "stop", "-m", "fast"), longest, cancellation) : start;
     }
 
-    private ProgramEnd StartAlone(TimeSpan longest)
+    private ProgramEnd StartAlone(TimeSpan longest, Overrun? overrun)
     {
         var signal = Path.Combine(server.Files.Folder, "standby.signal");
         var touch = ProgramRun.Run(server.AsUser("touch", signal), PostgresServer.QueryTimeout);
@@ -63,16 +66,18 @@ internal sealed class PostgresReplay(PostgresServer server)
             return touch;
         var options = string.Create(CultureInfo.InvariantCulture, $"{server.StartOptions} -p {HiddenPort} -c listen_addresses= ")
             + "-c primary_conninfo=host=/nonexistent -c restore_command= -c archive_command=";
-        return ProgramRun.Run(Control(server.Settings, "start", "-o", options) with { LeavesDaemon = true }, longest);
+        return ProgramRun.Run(Control(server.Settings, "start", "-o", options) with { LeavesDaemon = true, Overrun = overrun }, longest);
     }
 
-    /// <returns>The last reading; null: the server did not answer.</returns>
-    private CopyReading? AwaitEndOfLog(Instant until)
+    /// <returns>The last reading; null: the server did not answer, or the time is over.</returns>
+    private CopyReading? AwaitEndOfLog(TimeSpan longest, Overrun? overrun)
     {
         var reader = new PostgresReader(server, HiddenPort);
         CopyReading? reading = null;
-        Polling.Until(HasEnded, until - LeaseClock.Now, TimeSpan.FromMilliseconds(100));
-        return reading;
+        var hasEnded = overrun?.Await(EndsWithin, longest) ?? EndsWithin(longest);
+        return hasEnded ? reading : null;
+
+        bool EndsWithin(TimeSpan time) => Polling.Until(HasEnded, time, TimeSpan.FromMilliseconds(100));
 
         bool HasEnded()
         {

@@ -32,6 +32,10 @@ internal sealed class RedisServer(OcfResource clone)
 
     public CopyReading? Read() => Parse(Query(Patience).Output) is { } reading ? reading with { WriteRefusal = TryWrite() } : null;
 
+    /// <summary>How much of its files it has read. Null: it is not loading them, or does not answer.</summary>
+    public string? LoadedBytes() =>
+        Fields(Send("info persistence\n", Patience).Output.Split('\n', StringSplitOptions.TrimEntries), ':')("loading_loaded_bytes");
+
     /// <inheritdoc cref="IDatabase.Ask"/>
     public ServerAnswer Ask(TimeSpan longest) => AnswerOf(Query(longest));
 

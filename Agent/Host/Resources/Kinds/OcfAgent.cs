@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -21,12 +22,15 @@ internal static class OcfAgent
 
     public static IResourceKind Of(OcfResource resource, KindSurroundings around)
     {
-        return new ProgramKind(task => Call(resource, around, task), Read)
+        return new ProgramKind(Program, Read)
         {
             ProbeBeforeStart = TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs),
             Explain = end => Read(end).Detail,
             Reason = ReasonIn,
         };
+
+        ProgramCall Program(ProgramTask task) =>
+            Call(resource, around, task) with { Overrun = RecoveryOverrun.Of(resource, task.Verb, isAllowed: () => true) };
     }
 
     public static ProgramCall Call(OcfResource resource, KindSurroundings around, ProgramTask task) =>

@@ -50,8 +50,13 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
         .SelectMany(group => group.Resources).OfType<OcfResource>().FirstOrDefault(ocf => ocf.Name == clone && ocf.Promotable == true);
 
     /// <summary>Only the clone's own calls say how it runs here. Its role may have found another revision of it.</summary>
-    internal PromotableKind KindOf(OcfResource? clone, PrimaryResource? role, KindSurroundings around) =>
-        new(Thread, clone is null ? null : clone.Coordinated == true ? Coordinated!(clone, role) : MachineOf(clone, role, around), role);
+    internal PromotableKind KindOf(OcfResource? clone, PrimaryResource? role, KindSurroundings around)
+    {
+        if (clone is null)
+            return new(Thread, machine: null, role);
+        var timed = around.WithTimeouts(clone);
+        return new(Thread, clone.Coordinated == true ? Coordinated!(timed, role) : MachineOf(timed, role, around), role);
+    }
 
     internal void RemoveScore(string clone)
     {
@@ -104,7 +109,7 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
     {
         var first = new PromotableHost(this, clone, around);
         var (host, machine) = _copies.GetOrAdd(clone.Name, (first, new Lazy<CopyMachine>(Create)));
-        if (role is null)
+        if (role is null || Planner.SameRun(host.Clone, clone))
             host.Clone = clone;
         return machine;
 

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Core.Routines;
 using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -74,7 +75,12 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
             environment[name] = value;
         foreach (var (name, value) in call is { Verb: "notify", Step: { } step } ? Notification(step) : [])
             environment["OCF_RESKEY_CRM_meta_notify_" + name] = value;
-        return program with { Environment = environment, LeavesDaemon = call.Verb is "start" or "promote" };
+        return program with
+        {
+            Environment = environment,
+            LeavesDaemon = call.Verb is "start" or "promote",
+            Overrun = RecoveryOverrun.Of(Clone, call.Verb, call.MayOverrun),
+        };
     }
 
     private (string Name, string Value)[] Notification(CloneStep step)

@@ -15,6 +15,9 @@ internal sealed record KindSurroundings(IKernel Kernel, string Node, int Nodes)
     /// <value>Required for promotable clones and their primary roles.</value>
     public PromotableCopies? Copies { get; init; }
 
+    /// <value>Gives a promotable clone the timeouts that are in force. Its role may stop and start it too.</value>
+    public Func<OcfResource, OcfResource> WithTimeouts { get; init; } = clone => clone;
+
     public static string DefaultOcfRoot => Environment.GetEnvironmentVariable("OCF_ROOT") ?? "/usr/lib/ocf";
 }
 

@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Host.Resources.Kinds;
 /// <summary>A systemd unit, by systemctl(1). It is never enabled: the cluster starts it, not the boot.</summary>
 internal static class SystemdUnit
 {
-    private const string Properties = "--property=ActiveState,SubState,Result,UnitFileState,Job";
+    private const string Properties = "--property=ActiveState,SubState,Result,UnitFileState,Job,KillMode,TasksCurrent";
 
     private static readonly string[] Types =
         [".service", ".socket", ".target", ".mount", ".automount", ".swap", ".timer", ".path", ".slice"];
@@ -50,6 +50,8 @@ internal static class SystemdUnit
             : $"{active} ({sub})";
         var word = active switch
         {
+            "failed" when sub == "timeout" && HasSurvivors(properties) =>
+                ResourceWord.Unknown($"{detail}; systemd has given up on processes that still run"),
             "active" or "reloading" or "refreshing" => ResourceWord.Running(detail),
             "inactive" or "failed" => ResourceWord.Stopped(detail),
             _ => ResourceWord.Unknown(detail),
@@ -57,6 +59,11 @@ internal static class SystemdUnit
         // Without a job, "deactivating" follows a crash.
         return word with { InTransition = properties.GetValueOrDefault("Job") is not (null or "" or "0") };
     }
+
+    /// <summary>They hang in the kernel, or the unit has SendSIGKILL=no. The other kill modes leave processes on purpose.</summary>
+    private static bool HasSurvivors(Dictionary<string, string> properties) =>
+        properties.GetValueOrDefault("KillMode") is "control-group" or "mixed"
+        && int.TryParse(properties.GetValueOrDefault("TasksCurrent"), provider: null, out var tasks) && tasks > 0;
 
     /// <summary>
     /// At a shutdown every unit has a stop job already. That of a unit which the agent's own comes after, such as a mount or an iSCSI
