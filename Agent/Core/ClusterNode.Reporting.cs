@@ -45,13 +45,17 @@ public sealed partial class ClusterNode
             foreach (var report in last.Groups)
             {
                 // The hash does not tell non-exclusive resources apart.
-                if (report.State is GroupState.Starting or GroupState.Started && _cluster.Group(report.Group) is { } group)
+                if (report.State is GroupState.Starting or GroupState.Started && _cluster.Group(report.Group) is { } group
+                    && !HasGaps(report, group))
                     vips.AddRange(group.Resources.Take(GroupHash.Covered(report.Hash, group.Resources)).OfType<IpResource>()
                         .Where(vip => vip.Exclusive || last.Revision >= Revision));
             }
         }
 
         return vips;
+
+        // The hash then includes inserted VIPs that have not started.
+        static bool HasGaps(GroupEntry report, Group group) => report.Proven != 0 && GroupHash.Covered(report.Proven, group.Resources) == 0;
     }
 
     /// <summary>

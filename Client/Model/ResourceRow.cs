@@ -56,9 +56,9 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
             return new ResourceRow(resource, node.Name, own.State, own.State is GroupState.Started ? own.Detail : "");
         if (!resource.EndsWithLease && node.Report.RevisionNumber < revision)
             return null; // during a rollout the node may not have the resource yet
-        if (node.Report.Groups.FirstOrDefault(g => g.Group == group.Name)?.RunsUpTo is { } last)
+        if (node.Report.Groups.FirstOrDefault(g => g.Group == group.Name) is { RunsUpTo: not null } part)
         {
-            var runs = resource.Name == last || group.Resources.TakeWhile(r => r.Name != last).Contains(resource);
+            var runs = part.ResourcesInService(group).Contains(resource);
             return runs ? new ResourceRow(resource, node.Name, GroupState.Started, "") : null;
         }
 

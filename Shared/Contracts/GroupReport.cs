@@ -35,6 +35,9 @@ public sealed record GroupReport
     /// </value>
     public string? RunsUpTo { get; init; }
 
+    /// <value>The names of the VIPs before <see cref="RunsUpTo"/> that a revision has inserted, and that do not run. Null: none.</value>
+    public IReadOnlyList<string>? MissingVips { get; init; }
+
     /// <value>The node has lost its lease, and keeps the group's services running for this much longer. Null: it is not held.</value>
     public long? HoldRemainingMs { get; init; }
 

@@ -88,7 +88,7 @@ public static class ReportState
 
     private static bool Same(GroupReport a, GroupReport b) =>
         a.DeferredEdit?.Unchanged == b.DeferredEdit?.Unchanged && All(a.DeferredEdit?.Previous, b.DeferredEdit?.Previous)
-        && b == a with { DeferredEdit = b.DeferredEdit };
+        && All(a.MissingVips, b.MissingVips) && b == a with { DeferredEdit = b.DeferredEdit, MissingVips = b.MissingVips };
 
     private static bool Same(PeerReport a, PeerReport b) =>
         All(a.Paths, b.Paths, Same)

@@ -33,6 +33,10 @@ public static class ReportFacts
         return Math.Min(declared.Resources.Count, declared.Resources.TakeWhile(resource => resource.Name != report.RunsUpTo).Count() + 1);
     }
 
+    /// <summary>The resources of a running group that are in service, which inserted VIPs need not be.</summary>
+    internal static IEnumerable<Resource> ResourcesInService(this GroupReport report, Group declared) =>
+        declared.Resources.Take(report.InService(declared)).ExceptBy(report.MissingVips ?? [], r => r.Name, StringComparer.Ordinal);
+
     /// <summary>The VIPs that are set and open in the VIP filter.</summary>
     public static IEnumerable<string> HeldAddresses(this NodeReport report)
     {

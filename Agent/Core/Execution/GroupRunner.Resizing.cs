@@ -25,9 +25,11 @@ public sealed partial class GroupRunner
     }
 
     /// <summary>The core may not have seen the result of the previous attempt yet, so only the run knows what this overtakes.</summary>
-    private void Resize(GroupRun run, uint attempt, int count)
+    private void Resize(GroupRun run, uint attempt, GroupChange.Resize resize)
     {
-        count = Math.Min(count, run.Resources.Count);
+        if (resize.Order is { } order)
+            run.Resources = [.. order.Select(position => run.Resources[position])];
+        var count = Math.Min(resize.To, run.Resources.Count);
         if (run is { Phase: RunPhase.Started, Change: null })
             run.BeginChange(attempt, new GroupChange.Resize(count));
         run.Attempt = attempt;

@@ -54,7 +54,7 @@ public sealed partial class GroupRunner(
                 Advance(run);
                 break;
             case (GroupChange.Resize resize, { } run):
-                Resize(run, order.Attempt, resize.To);
+                Resize(run, order.Attempt, resize);
                 break;
             case (GroupChange.Resize, null): // the change that it overtakes has failed
                 ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Stopped));

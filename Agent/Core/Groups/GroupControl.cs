@@ -39,6 +39,8 @@ internal sealed class GroupControl(StepContext step, ClusterConfig cluster, Peer
     /// <summary>Stops the resources beyond so many, and starts those of the others that do not run.</summary>
     public void Resize(LocalGroup group, int count) => Issue(group.BeginResize(count, step.Now));
 
+    public void Edit(LocalGroup group, VipEdit edit) => Issue(group.BeginVipEdit(edit, step.Now));
+
     /// <summary>Tries the stop that blocks the group again, and no more than that stop.</summary>
     public void Unblock(LocalGroup group, StopReason reason)
     {

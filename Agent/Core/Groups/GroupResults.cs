@@ -76,6 +76,7 @@ internal sealed class GroupResults(
         {
             group.CompleteStart(result.Running);
             step.Emit(EventKind.GroupStarted, EventSeverity.Info, ("group", group.Name), ("tookMs", took));
+            revisions.Follow(group); // an edit of VIPs takes several changes, and waits for one that is under way
             return;
         }
 

@@ -6,7 +6,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Groups;
 
 /// <summary>
-/// Applies a revision to this node's groups. Resources that it appends to a group or takes off its end affect no others.
+/// Applies a revision to this node's groups. Resources that it appends to a group or takes off its end affect no others,
+/// and neither do VIPs at any position.
 /// </summary>
 internal sealed class GroupRevisions(
     ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupFailures failures, GroupProbes probes,
@@ -47,6 +48,8 @@ internal sealed class GroupRevisions(
 
         var (common, held) = (CommonStart(group, declared), group.KeptCount);
         group.TakeExclusivity([.. declared.Resources.Take(common)]);
+        if (common == held && group.Phase is GroupPhase.Running)
+            group.SetSpan(null);
         var runs = group.IsLive || group.Phase is GroupPhase.AwaitingMigration
             || (group.Phase is GroupPhase.LeftRunning && MayDefer(group));
         if (common == held && (common == declared.Resources.Count || (runs && common > 0)))
@@ -59,6 +62,8 @@ internal sealed class GroupRevisions(
             group.DeferredEdit = new(common, [.. group.Resources.Skip(common).Select(resource => AsPrevious(resource, declared))]);
         else if (runs && MayTrim(group, declared, common))
             Trim(group, common);
+        else if (runs && EditOfVips(group, declared) is { } edit)
+            EditVips(group, edit);
         else
             control.Stop(group, StopReason.Revision);
     }
@@ -98,7 +103,7 @@ internal sealed class GroupRevisions(
         if (!groups.IsUnmanaged(group) || group.Migration.State != MigrationState.None)
             return false;
         var held = new HeldIdentities(cluster);
-        held.Add(group.Name, group.Resources);
+        held.Add(group.Name, group.Span ?? group.Resources);
         return !cluster.Topology.Groups.Any(other => other.Name != group.Name && held.Conflict(other));
     }
 
@@ -114,6 +119,33 @@ internal sealed class GroupRevisions(
         var leaving = group.Resources.Take(established > 0 ? established : group.Resources.Count).Skip(common);
         return !groups.IsNeeded(group) || leaving.All(resource => resource.EndsWithLease); // the groups above may use what goes
     }
+
+    private VipEdit? EditOfVips(LocalGroup group, Group declared)
+    {
+        if (group.Migration.State != MigrationState.None || group.Phase is GroupPhase.Blocked { Part: not BlockedPart.End })
+            return null;
+        List<Resource> running = [.. group.Resources.Take(group.Established.Count)];
+        if (VipEdit.Of(running, declared.Resources) is not { } edit)
+            return null;
+        var leaving = running.Except(edit.Staying.Select(position => running[position]));
+        return !groups.IsNeeded(group) || leaving.All(resource => resource.EndsWithLease) ? edit : null;
+    }
+
+    /// <summary>Takes one step. The end of a change leads here again, and an order starts what is missing.</summary>
+    private void EditVips(LocalGroup group, VipEdit edit)
+    {
+        if (group.Phase is not GroupPhase.Running)
+            return;
+        var isArranged = edit.Staying.SequenceEqual(Enumerable.Range(0, group.Resources.Count));
+        if (isArranged)
+            group.SetSpan(edit.Span);
+        else if (!RetriesAsDeclared(group))
+            control.Edit(group, edit);
+    }
+
+    /// <summary>An inserted VIP has failed to start, and no revision has changed the group since.</summary>
+    private static bool RetriesAsDeclared(LocalGroup group) => group is { Established.FailedAppend: not null, Span: { } span }
+        && RevisionHistory.SameDeclarations(span, group.Declared?.Resources ?? []);
 
     /// <summary>The resources that leave count as held until they have stopped.</summary>
     private void Trim(LocalGroup group, int count)

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
@@ -22,6 +23,8 @@ internal static class GroupStatus
             DeferredEdit = group.DeferredEdit,
             HoldRemainingMs = group.Hold is { } hold ? Math.Max(0, (long)Math.Ceiling((hold.Until - now).TotalSeconds)) * 1_000 : null,
         };
+        if (group is { Serves: true, DeferredEdit: null, Span: not null, Declared: { } declared })
+            report = WithGaps(report, group, declared.Resources);
         if (failures.Error is null && group.Established.FailedAppend is { } append)
             return With(append.Resource, append.Error, append.Count, append.At);
         if (failures.Error is null && group.State == GroupState.Starting && failures.Retried is var (error, count))
@@ -41,6 +44,19 @@ internal static class GroupStatus
 
     public static IEnumerable<string> Warnings(LocalGroups groups) => groups.All.Where(g => g.DeferredEdit is not null).Select(group =>
         NodeWarning.Of(NodeWarning.EditDeferred, $"{group.Name} keeps its previous resources until the cluster manages it again."));
+
+    /// <summary>During a <see cref="VipEdit"/>, the group's own order is not the declared one.</summary>
+    private static GroupReport WithGaps(GroupReport report, LocalGroup group, IReadOnlyList<Resource> declared)
+    {
+        var running = group.Resources.Take(group.Established.Count).Select(resource => resource.Identity).ToHashSet(StringComparer.Ordinal);
+        var span = declared.Reverse().SkipWhile(resource => !running.Contains(resource.Identity)).Reverse().ToList();
+        var missing = span.Where(resource => !running.Contains(resource.Identity)).Select(resource => resource.Name).ToList();
+        return report with
+        {
+            RunsUpTo = span.LastOrDefault()?.Name ?? report.RunsUpTo,
+            MissingVips = missing.Count > 0 ? missing : null,
+        };
+    }
 
     private static bool RunsInPart(LocalGroup group) => group is { Serves: true, DeferredEdit: null }
         && (group.State != GroupState.Started || group.Established.Count < group.Declared?.Resources.Count);

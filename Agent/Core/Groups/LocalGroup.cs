@@ -20,6 +20,7 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// Running                      BeginStart        Changing(Append)
 /// Running                      BeginRestart      Changing(Restart)
 /// Changing, Running, Blocked   BeginResize       Changing(Resize)
+/// Running                      BeginVipEdit      Changing(Resize)
 /// Changing                     CompleteStart     Running
 /// Changing                     FailStart         Failed
 /// Changing, Running, Blocked   BeginStop         Stopping
@@ -33,6 +34,7 @@ namespace ClusterPortal.Agent.Core.Groups;
 internal sealed class LocalGroup(string name)
 {
     private uint _hash;
+    private uint _spanHash;
 
     public string Name { get; } = name;
 
@@ -49,6 +51,20 @@ internal sealed class LocalGroup(string name)
         get;
         private set => (field, _hash, OutlivesLease) = (value, GroupHash.Of(value), value.Any(resource => !resource.EndsWithLease));
     } = [];
+
+    /// <summary>
+    /// What it reports as held while a <see cref="VipEdit"/> leaves <see cref="Resources"/> with gaps or out of order, because no
+    /// coordinator would know their hash. It includes all of them. Null at other times.
+    /// </summary>
+    public IReadOnlyList<Resource>? Span
+    {
+        get;
+        private set
+        {
+            field = value;
+            _spanHash = value is null ? 0 : GroupHash.Of(value);
+        }
+    }
 
     /// <summary>It has a resource that the kernel does not end with the lease.</summary>
     public bool OutlivesLease { get; private set; }
@@ -156,10 +172,10 @@ internal sealed class LocalGroup(string name)
 
     public LocalMigration Migration { get; } = new();
 
-    public GroupEntry Report => new(Name, State, ReportedOrder.Term, ReportedOrder.Number, ReportedFailures)
+    public GroupEntry Report => new(Name, ReportedState, ReportedOrder.Term, ReportedOrder.Number, ReportedFailures)
     {
-        Hash = Idle ? 0 : _hash,
-        Proven = ProvenCount is null ? 0 : ProvenHash,
+        Hash = Idle ? 0 : ReportedHash,
+        Proven = ProvenCount is null && !HasGaps ? 0 : ProvenHash,
         ResumesUnedited = ResumesUnedited,
         Eligibility = ReportedEligibility,
         Migration = Migration.Report,
@@ -170,7 +186,20 @@ internal sealed class LocalGroup(string name)
     };
 
     /// <summary>A coordinator orders the VIPs of a group that is starting without an order.</summary>
-    private (ulong Term, uint Number) ReportedOrder => Hold is not null && Phase is LeftRunning ? default : Obeyed;
+    private (ulong Term, uint Number) ReportedOrder => AsksForVips || (Hold is not null && Phase is LeftRunning) ? default : Obeyed;
+
+    private GroupState ReportedState => AsksForVips ? GroupState.Starting : State;
+
+    private uint ReportedHash => Span is null ? _hash : _spanHash;
+
+    private bool HasGaps => !Idle && Span?.Count > Resources.Count;
+
+    /// <summary>Its hash is that of the whole declaration, so no coordinator can tell from it that inserted VIPs need an order.</summary>
+    private bool HidesGaps => HasGaps && Phase is Running && DeferredEdit is null && Span?.Count == Declared?.Resources.Count;
+
+    /// <summary>As with an append, the order waits while the host probes a new VIP or lacks something for it.</summary>
+    private bool AsksForVips =>
+        HidesGaps && Declared is { OnEveryMember: false } && Conditions.State is not (EligibilityState.Pending or EligibilityState.Unready);
 
     /// <summary>The change that is under way or blocked.</summary>
     private GroupChange? Change => (Phase as Changing)?.Change ?? (Phase as Blocked)?.Interrupted;
@@ -208,6 +237,9 @@ internal sealed class LocalGroup(string name)
     public ChangeGroup BeginStart(IReadOnlyList<Resource> resources, Instant leaseEnd, Instant now)
     {
         Require(Phase is Stopped or Failed or AwaitingMigration or LeftRunning or Running);
+        Span = Phase is Running && Span is not null ? resources : null;
+        if (Span is not null)
+            resources = [.. Resources, .. resources.ExceptBy(Resources.Select(r => r.Identity), r => r.Identity, StringComparer.Ordinal)];
         GroupChange change = Phase switch
         {
             Running => new GroupChange.Append(Resources.Count, resources, leaseEnd),
@@ -248,6 +280,26 @@ internal sealed class LocalGroup(string name)
         return BeginChange(resize, count <= Established.Count ? new EstablishedResources(count) : Established, now);
     }
 
+    /// <summary>Puts the resources that stay first, in their declared order, and stops the others.</summary>
+    public ChangeGroup BeginVipEdit(VipEdit edit, Instant now)
+    {
+        Require(Phase is Running);
+        List<int> order = [.. edit.Staying.Union(Enumerable.Range(0, Resources.Count))];
+        Span ??= Resources;
+        Resources = [.. order.Select(position => Resources[position])];
+        return BeginChange(new GroupChange.Resize(edit.Staying.Count) { Order = order }, new(edit.Staying.Count), now);
+    }
+
+    /// <param name="span">Null: the declaration begins with its resources.</param>
+    public void SetSpan(IReadOnlyList<Resource>? span)
+    {
+        Require(Phase is Running);
+        Span = span;
+        // A coordinator that has missed the revisions in between gives no new order, and the one in force covers the same resources.
+        if (HidesGaps)
+            Obeyed = default;
+    }
+
     /// <summary>Only the first one of a change is kept.</summary>
     public void DeferFailure(GroupFailure failure)
     {
@@ -268,6 +320,7 @@ internal sealed class LocalGroup(string name)
     {
         Require(Idle);
         Failures.BeginStart(idle: true);
+        Span = null;
         Resources = resources;
         BeginAttempt(new AwaitingMigration(), now);
     }

@@ -41,5 +41,9 @@ public abstract record GroupChange
     /// change, and retries one that is blocked.
     /// </summary>
     /// <param name="Interrupts">The restart that it has overtaken.</param>
-    public sealed record Resize(int To, Restart? Interrupts = null) : GroupChange;
+    public sealed record Resize(int To, Restart? Interrupts = null) : GroupChange
+    {
+        /// <summary>The resources are first put into this order, by their present positions. Only if no other change is under way.</summary>
+        public IReadOnlyList<int>? Order { get; init; }
+    }
 }

@@ -14,7 +14,10 @@ public readonly record struct GroupEntry(string Group, GroupState State, ulong O
     /// </summary>
     public uint Hash { get; init; }
 
-    /// <summary>The hash of the group's <see cref="ProvenPart"/>; 0: the sender knows of no appended resource that has not run.</summary>
+    /// <summary>
+    /// The hash of the group's <see cref="ProvenPart"/>, or of what runs while inserted VIPs wait; 0: the sender knows of no new resource
+    /// that has not run.
+    /// </summary>
     public uint Proven { get; init; }
 
     /// <summary>An earlier incarnation left it running with a deferred edit, and its addresses wait for an order.</summary>

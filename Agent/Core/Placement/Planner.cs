@@ -18,6 +18,14 @@ public static class Planner
     /// <inheritdoc cref="RevisionHistory.SameRun"/>
     public static bool SameRun(Resource a, Resource b) => RevisionHistory.SameRun([a], [b]);
 
+    /// <summary>The edit changes more than the end of the group, and only in its VIPs, so the rest keeps running.</summary>
+    public static bool EditsVipsInPlace(Group before, Group after)
+    {
+        ArgumentNullException.ThrowIfNull(before);
+        ArgumentNullException.ThrowIfNull(after);
+        return before.Resources.Zip(after.Resources, SameRun).Contains(false) && VipEdit.Of(before.Resources, after.Resources) is not null;
+    }
+
     /// <inheritdoc cref="Candidacy.IsCandidate"/>
     public static bool IsCandidate(ClusterTopology topology, Group group, string node)
     {

@@ -71,7 +71,7 @@ internal static class DeliveryProgress
     private static IEnumerable<string> DueAddresses(NodeReport owner, GroupView group)
     {
         var state = group.Reports.First(on => on.Node == owner.Node).Report;
-        var inService = group.Enabled.Resources.Take(state.InService(group.Enabled)).OfType<IpResource>().Select(vip => vip.Address);
+        var inService = state.ResourcesInService(group.Enabled).OfType<IpResource>().Select(vip => vip.Address);
         return inService.Intersect(owner.Addresses.Select(known => known.Address), StringComparer.Ordinal);
     }
 }

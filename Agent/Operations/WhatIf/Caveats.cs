@@ -126,7 +126,11 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
     /// <summary>The prediction runs the code of this release.</summary>
     private Sentence? OfOlderAgent(Group before, Group after, string owner)
     {
-        if (view.ReportOf(owner)?.AgentVersion.Split('.') is not ["0", "1" or "2", ..])
+        var version = view.ReportOf(owner)?.AgentVersion.Split('.');
+        var isManaged = after.Unmanaged != true && !delta.After.Nodes.Any(node => node.Name == owner && node.Maintenance);
+        if (version is ["0", [< '8'], ..] && isManaged && Planner.EditsVipsInPlace(before, after))
+            return $"{owner} runs an agent older than 0.8.0, which restarts all of {after.Name} for this change. Upgrade it first.";
+        if (version is not ["0", "1" or "2", ..])
             return null;
         if (GroupHash.Kept(before.Resources, after.Resources) > 0)
         {
@@ -134,7 +138,7 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
                 : (Sentence)$"{owner} runs an agent older than 0.3.0, which stops all of {after.Name} if a new resource fails to start.";
         }
 
-        return after.Unmanaged == true || delta.After.Nodes.Any(node => node.Name == owner && node.Maintenance)
+        return !isManaged
             ? (Sentence)($"{owner} runs an agent older than 0.3.0, which stops the changed resources of {after.Name} at once. "
                 + $"Nothing starts them until the cluster manages the group again.")
             : null;

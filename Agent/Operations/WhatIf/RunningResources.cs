@@ -9,7 +9,7 @@ internal static class RunningResources
 {
     public static IReadOnlyList<Resource> Of(Group declared, GroupReport report) => report.DeferredEdit is { } edit
         ? [.. declared.Resources.Take(edit.Unchanged), .. edit.Previous.Select(previous => StandIn(previous, declared))]
-        : [.. declared.Resources.Take(report.InService(declared))];
+        : [.. report.ResourcesInService(declared)];
 
     /// <summary>A report does not say how an altered resource was declared. Its stand-in equals no valid declaration.</summary>
     private static Resource StandIn(PreviousResource previous, Group group) => previous switch

@@ -32,7 +32,8 @@ internal sealed class ServedParts
     /// <summary>An incomplete group runs without its last resources.</summary>
     private static IEnumerable<(string, string)> Running(GroupView group) => PartsOf(group.Reports.SelectMany(on => on.Report switch
     {
-        { RunsUpTo: { } last, DeferredEdit: null } => group.Enabled.Resources.Reverse().SkipWhile(resource => resource.Name != last),
+        { RunsUpTo: { } last, DeferredEdit: null } => group.Enabled.Resources.Reverse().SkipWhile(resource => resource.Name != last)
+            .ExceptBy(on.Report.MissingVips ?? [], resource => resource.Name, StringComparer.Ordinal),
         { State: GroupState.Started } => group.Enabled.Resources,
         _ => [],
     }));

@@ -162,11 +162,11 @@ internal static class GroupRules
     /// <summary>The agent clears this failure when the carrier is back.</summary>
     private static bool LacksCarrier(GroupReport report) => KeyedText.Of(report.Error)?.Key == "condition.no-carrier";
 
-    /// <summary>The group serves without its last resources. Where one has failed, the node retries it and nothing moves.</summary>
+    /// <summary>The group serves without its last resources or an inserted VIP. The node retries one that has failed.</summary>
     private static IEnumerable<Finding> Unfinished(ClusterView view, GroupView group) =>
         from owner in @group.Reports.OrderBy(r => r.Report.Error is null)
         where @group.IsWanted && owner.Report is { RunsUpTo: not null, State: not GroupState.Blocked }
-        let missing = @group.Enabled.Resources.SkipWhile(resource => resource.Name != owner.Report.RunsUpTo).Skip(1).FirstOrDefault()?.Name
+        let missing = @group.Enabled.Resources.Except(owner.Report.ResourcesInService(@group.Enabled)).FirstOrDefault()?.Name
         where missing is not null
         let error = owner.Report.FailedResource == missing ? owner.Report.Error : null
         select new Finding(ProblemCode.GroupIncomplete, Warning, SubjectKind.Group, @group.Name,

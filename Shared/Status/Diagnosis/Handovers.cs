@@ -24,7 +24,7 @@ internal static class Handovers
         var owner = view.ReportOf(group.Owners[0])!;
         var state = group.Reports.First(on => on.Node == owner.Node).Report;
         var due = owner.RevisionNumber < view.Status.Cluster.Revision ? owner.Addresses.Select(vip => vip.Address)
-            : group.Enabled.Resources.Take(state.InService(group.Enabled)).OfType<Topology.IpResource>().Select(vip => vip.Address);
+            : state.ResourcesInService(group.Enabled).OfType<Topology.IpResource>().Select(vip => vip.Address);
         return state is { Error: null, DeferredEdit: null } && IsYoung(view, gap)
             && !owner.Conditions.Any(condition => condition.Group == group.Name && condition.State == ConditionState.Failing)
             && group.Addresses.Intersect(due, StringComparer.Ordinal).All(vip => view.HoldersOf(vip).Any())

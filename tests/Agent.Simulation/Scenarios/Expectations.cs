@@ -86,6 +86,7 @@ internal static class Expectations
 
     private static string Text(GroupReport group) => group.State.ToString().ToLowerInvariant()
         + (group.RunsUpTo is { } last ? $" up to {last}" : "")
+        + (group.MissingVips is { } missing ? $" without {string.Join(", ", missing)}" : "")
         + (group.Failures is { } count ? $"; {group.FailedResource} failed {count} times: {group.Error}" : "");
 
     private static void Same(string? expected, string? actual)

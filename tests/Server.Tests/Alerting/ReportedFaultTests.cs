@@ -55,6 +55,8 @@ public sealed class ReportedFaultTests
         ["GroupState.Blocked"] = ("group-blocked", r => In(r, GroupState.Blocked)),
         ["GroupReport.FailCount GroupReport.Failures GroupReport.Error"] =
             ("group-failed", r => r with { Groups = [Started with { FailCount = 1, Failures = 2, Error = "exit code 1" }] }),
+        ["GroupReport.MissingVips"] =
+            ("group-incomplete", r => r with { Groups = [Started with { RunsUpTo = "address", MissingVips = ["address"] }] }),
         ["GroupReport.RunsUpTo"] = ("group-incomplete", r => r with { Groups = [Started with { RunsUpTo = "address" }] }),
         ["PlacementReport.WaitingFor"] =
             ("group-down", r => r with { Placement = [new() { Group = "vip", WaitingFor = WaitReasons.NoCandidate }] }),
