@@ -11,7 +11,6 @@ public sealed class ImportDraft
     public const int MaxFiles = ImportLimits.MaxFiles;
 
     private readonly List<ImportFile> _files = [];
-    private readonly HashSet<string> _proposed = new(StringComparer.Ordinal);
 
     public IReadOnlyList<ImportFile> Files => _files;
 
@@ -55,15 +54,11 @@ public sealed class ImportDraft
         Enumerable.Range(1, _files.Count + 1).Select(i => $"pasted-{i}").First(name => !_files.Exists(f => f.Name == name)),
         System.Text.Encoding.UTF8.GetBytes(text));
 
-    public void Remove(string name)
-    {
-        _files.RemoveAll(f => f.Name == name);
-        _proposed.Clear();
-    }
+    public void Remove(string name) => _files.RemoveAll(f => f.Name == name);
 
     /// <summary>
     /// Shows the voters that a preview proposes. What was chosen and named before stays so.
-    /// True if a voter came or went, so that the preview has to be made again.
+    /// True if a chosen voter is no longer proposed, so that the preview has to be made again.
     /// </summary>
     public bool Propose(IReadOnlyList<ImportVoter> voters)
     {
@@ -84,15 +79,9 @@ public sealed class ImportDraft
 
     private IEnumerable<string> Numbered(string name) => Enumerable.Range(2, _files.Count).Select(i => $"{name}-{i}").Prepend(name);
 
-    /// <summary>
-    /// A new proposal votes, because three voters have a majority. One that returns does not: the proposals depend on the voters, and
-    /// the previews could otherwise alternate for ever.
-    /// </summary>
-    private VoterChoice ChoiceOf(ImportVoter voter)
-    {
-        var isNew = _proposed.Add(voter.Address);
-        return Voters.FirstOrDefault(choice => choice.Address == voter.Address) ?? new(voter.Address) { Name = voter.Name, Votes = isNew };
-    }
+    /// <summary>A proposal votes only once the user chooses it, because a voter without an agent can cost the quorum.</summary>
+    private VoterChoice ChoiceOf(ImportVoter voter) =>
+        Voters.FirstOrDefault(choice => choice.Address == voter.Address) ?? new(voter.Address) { Name = voter.Name };
 }
 
 /// <summary>A real server that could vote.</summary>

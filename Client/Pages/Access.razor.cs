@@ -35,7 +35,7 @@ public sealed partial class Access
     private string _tokenName = "";
     private string _tokenRole = Roles.Viewer;
     private string _tokenClusters = "";
-    private int _days = 90;
+    private int? _days = 90;
 
     /// <summary>Chosen at first.</summary>
     [SupplyParameterFromQuery]
@@ -104,8 +104,8 @@ public sealed partial class Access
     {
         var password = _password.Length == 0 ? null : _password;
         var answer = await Portal.SaveUser(_userName.Trim(), GrantOf(_userRole, _userClusters), password, etag: null);
-        if (answer.Ok)
-            (_userName, _password, _userClusters) = ("", "", "");
+        if (answer.Ok) // no clusters means all, so the role must not outlast them
+            (_userName, _password, _userClusters, _userRole) = ("", "", "", Roles.Viewer);
         _userError = answer.Error;
         return UnlessAtField(_userError);
     });
@@ -128,7 +128,7 @@ public sealed partial class Access
 
     private Task CreateTokenAsync() => Do(async () =>
     {
-        var answer = await Portal.CreateToken(_tokenName.Trim(), GrantOf(_tokenRole, _tokenClusters), _days);
+        var answer = await Portal.CreateToken(_tokenName.Trim(), GrantOf(_tokenRole, _tokenClusters), _days!.Value);
         (_token, _tokenError) = (answer.Value, answer.Error);
         return UnlessAtField(_tokenError);
     });

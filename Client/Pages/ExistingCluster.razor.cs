@@ -14,7 +14,7 @@ public sealed partial class ExistingCluster
     private CreatedEnrollmentToken? _created;
     private PortalError? _error;
     private string _name = "";
-    private int _machines = 2;
+    private int? _machines = 2;
     private bool _busy;
 
     [Inject]
@@ -48,7 +48,7 @@ public sealed partial class ExistingCluster
     {
         _busy = true;
         var kind = Adopts ? CommandKind.Adopt : CommandKind.Watch;
-        var answer = await Portal.CreateSharedCommand(_name.Trim(), kind, _machines, EnrolPanel.Minutes);
+        var answer = await Portal.CreateSharedCommand(_name.Trim(), kind, _machines ?? 0, EnrolPanel.Minutes);
         _created = answer.Value;
         _error = answer.Error;
         _busy = false;

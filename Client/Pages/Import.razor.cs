@@ -110,9 +110,11 @@ public sealed partial class Import
 
     private string AnswerTo(string key) => _draft.Answers.TryGetValue(key, out var answer) ? answer : "";
 
+    private void Note(string key, string? answer) => _draft.Answers[key] = answer ?? "";
+
     private Task AnswerAsync(string key, string? answer)
     {
-        _draft.Answers[key] = answer ?? "";
+        Note(key, answer);
         return AgainAsync();
     }
 
@@ -134,12 +136,6 @@ public sealed partial class Import
     private Task VoteAsync(VoterChoice voter, ChangeEventArgs change)
     {
         voter.Votes = change.Value is true;
-        return AgainAsync();
-    }
-
-    private Task RenameAsync(VoterChoice voter, ChangeEventArgs change)
-    {
-        voter.Name = change.Value as string ?? "";
         return AgainAsync();
     }
 

@@ -59,7 +59,7 @@ public sealed class AlertPageTests : Circuit
         Press("Test without saving");
         Assert.Contains("failed: HTTP 404", page.Find("#recipients [role=status]").TextContent);
         Press("Add recipient");
-        page.Find("[name=silence-reason]").Change("upgrade");
+        page.Find("[name=silence-reason]").Input("upgrade");
         Press("Silence alerts");
         Press("End silence");
         Assert.Equal(

@@ -141,7 +141,7 @@ public sealed class EditingPageTests : Circuit
         page.FindAll("button[aria-pressed]").First(b => b.TextContent.StartsWith("warning", StringComparison.Ordinal)).Click();
         Assert.Contains("authkeys:2:1", page.Find("table tbody tr th.nowrap").TextContent);
         page.FindAll("input[type=radio]")[1].Change("default");
-        page.FindAll(".voter input[type=checkbox]")[1].Change(false);
+        page.FindAll(".voter input[type=checkbox]")[0].Change(true);
         page.FindAll("button.primary")[^1].Click();
         var sent = Portal.Imports[^1];
         Assert.Equal(("lvs", "default", "192.168.2.252"), (sent.Name, sent.Timing, sent.Voters.Single().Address));
@@ -155,7 +155,7 @@ public sealed class EditingPageTests : Circuit
         const string pasted =
             "==> ha.cf <==\nbcast eth0\nnode a b\nwatchdog /dev/watchdog\n==> haresources <==\na Filesystem::/dev/sdb::/srv::xfs\n";
         var page = Render<Import>();
-        page.Find(".paste textarea").Change(pasted);
+        page.Find(".paste textarea").Input(pasted);
         page.Find(".paste button").Click();
         page.Find("input[maxlength='63']").Input("lvs");
         var request =

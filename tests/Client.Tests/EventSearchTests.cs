@@ -16,7 +16,7 @@ public sealed class EventSearchTests : Circuit
         Portal.History.Clear();
         Portal.History.AddRange([Late(1, "db7"), Late(2, "db8")]);
         var page = Render<Events>(p => p.Add(e => e.Cluster, "web-pair"));
-        page.Find("input[type=search]").Change(words);
+        page.Find("input[type=search]").Enter(words);
         Assert.Contains("db7", Assert.Single(page.FindAll("table.events tbody tr")).TextContent);
     }
 
@@ -24,7 +24,7 @@ public sealed class EventSearchTests : Circuit
     public void A_search_continues_on_older_pages()
     {
         var page = Render<Events>(p => p.Add(e => e.Cluster, "web-pair"));
-        page.Find("input[type=search]").Change("nowhere-to-be-found");
+        page.Find("input[type=search]").Enter("nowhere-to-be-found");
         Assert.Equal("next", Portal.Queries[^1].Cursor);
         Assert.Empty(page.FindAll("table.events"));
     }

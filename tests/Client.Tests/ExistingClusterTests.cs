@@ -33,7 +33,7 @@ public sealed class ExistingClusterTests : Circuit
         Services.GetRequiredService<NavigationManager>().NavigateTo(way);
         var page = Render<ExistingCluster>();
         page.Find("[name=cluster]").Input(name);
-        page.Find("[name=machines]").Change("3");
+        page.Find("[name=machines]").Input("3");
         page.Find("form").Submit();
         return page;
     }

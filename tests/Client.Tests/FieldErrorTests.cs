@@ -12,7 +12,7 @@ public sealed class FieldErrorTests : Circuit
     public void Access_warns_of_a_misspelt_cluster_and_marks_a_refused_password()
     {
         var page = Render<Access>();
-        page.Find("input[name=clusters]").Change("web-pair, web-piar");
+        page.Find("input[name=clusters]").Input("web-pair, web-piar");
         Assert.StartsWith("No such cluster: web-piar.", page.Find("[role=status]").TextContent);
         Portal.Refusal = new PortalError("invalid", "", [new("/password", "bad-password", "Too short.")]);
         page.Find("[aria-labelledby=users] input").Input("kim");

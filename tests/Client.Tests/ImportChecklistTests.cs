@@ -53,8 +53,10 @@ public sealed class ImportChecklistTests : Circuit
         var page = Preview(string.Concat(files.Select(file => $"==> {file} <==\n{DemoFiles.Read("lvs-dr-pair/" + file)}")));
         Assert.DoesNotContain("? of ?", page.Markup, StringComparison.Ordinal);
 
-        page.FindAll(".question input")[0].Change("192.168.2.250");
-        page.FindAll(".question input")[1].Change("192.168.2.251");
+        for (var i = 0; i < 4; i++)
+            page.FindAll(".voter [type=checkbox]")[i].Change(true);
+        page.FindAll(".question input")[0].Enter("192.168.2.250");
+        page.FindAll(".question input")[1].Enter("192.168.2.251");
 
         Assert.Equal(["192.168.2.252", "192.168.2.253"], Portal.Imports[^1].Voters.Select(voter => voter.Address));
         Assert.Equal(4, Create(page).Nodes.Count);
@@ -63,6 +65,20 @@ public sealed class ImportChecklistTests : Circuit
         page.FindAll(".voter [type=checkbox]")[^1].Change(false);
         page.FindAll(".voter [type=checkbox]")[^2].Change(false);
         Assert.Empty(Portal.Imports[^1].Voters);
+    }
+
+    [Fact]
+    public void Real_servers_vote_only_when_they_are_chosen()
+    {
+        string[] files = ["ha.cf", "haresources", "ldirectord.cf"];
+        var page = Preview(string.Concat(files.Select(file => $"==> {file} <==\n{DemoFiles.Read("lvs-dr-pair/" + file)}")));
+
+        Assert.NotEmpty(page.FindAll(".voter [type=checkbox]"));
+        Assert.All(Portal.Imports, request => Assert.Empty(request.Voters));
+        Assert.Contains("Two voters: risk of split-brain", Unmet(page));
+        Assert.True(page.Find("button.primary").HasAttribute("disabled"));
+        page.Find(".risk input").Change(true);
+        Assert.Equal(2, Create(page).Nodes.Count);
     }
 
     private static string Keepalived(string node, int priority) => $$"""
@@ -94,13 +110,13 @@ public sealed class ImportChecklistTests : Circuit
     private static void Answer(IRenderedComponent<Import> page, params string[] answers)
     {
         foreach (var answer in answers.Select(a => a.Split('=')))
-            page.Find($"input[name='{answer[0]}']").Change(answer[1]);
+            page.Find($"input[name='{answer[0]}']").Enter(answer[1]);
     }
 
     private IRenderedComponent<Import> Preview(string pasted)
     {
         var page = Render<Import>();
-        page.Find(".paste textarea").Change(pasted);
+        page.Find(".paste textarea").Input(pasted);
         page.Find(".paste button").Click();
         page.Find("input[maxlength='63']").Input("pair");
         page.Find(".fields button").Click();

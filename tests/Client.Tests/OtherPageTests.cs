@@ -115,7 +115,7 @@ public sealed class OtherPageTests : Circuit
         var page = Render<Access>();
         page.FindAll("button").Single(b => b.TextContent == "Edit li…").Click();
         page.Find("dialog select").Change(Roles.Operator);
-        page.Find("dialog input[name=clusters]").Change("web");
+        page.Find("dialog input[name=clusters]").Input("web");
         page.Find("dialog button.primary").Click();
         page.FindAll("section")[2].QuerySelector("td button")!.Click();
         Assert.Equal(["user li operator web \"b2\"", $"revoke {Guid.Empty} \"d4\""], Portal.Calls);
@@ -130,7 +130,7 @@ public sealed class OtherPageTests : Circuit
         Assert.Contains("ada already exists", page.Markup);
 
         page.FindAll("button").Single(b => b.TextContent == "Edit ada…").Click();
-        page.Find("dialog input[type=password]").Change("a long enough password");
+        page.Find("dialog input[type=password]").Input("a long enough password");
         page.Find("dialog button.primary").Click();
         Assert.Equal(["user ada admin * \"a1\""], Portal.Calls);
     }
@@ -156,11 +156,27 @@ public sealed class OtherPageTests : Circuit
         foreach (var section in (int[])[1, 2])
         {
             page.FindAll("section")[section].QuerySelector("input")!.Input("new");
-            page.FindAll("section")[section].QuerySelector("input[name=clusters]")!.Change("web, db，mail");
+            page.FindAll("section")[section].QuerySelector("input[name=clusters]")!.Input("web, db，mail");
             page.FindAll("section")[section].QuerySelector("button")!.Click();
         }
 
         Assert.Equal(["user new viewer web db mail ", "token new viewer web db mail 90"], Portal.Calls);
+    }
+
+    [Fact]
+    public void The_next_user_does_not_inherit_a_role_without_its_clusters()
+    {
+        var page = Render<Access>();
+        page.FindAll("section")[1].QuerySelector("select")!.Change(Roles.Admin);
+        page.FindAll("section")[1].QuerySelector("input[name=clusters]")!.Input("web");
+        foreach (var name in (string[])["first", "next"])
+        {
+            page.FindAll("section")[1].QuerySelector("input")!.Input(name);
+            page.FindAll("section")[1].QuerySelector("button")!.Click();
+        }
+
+        Assert.Equal("user first admin web ", Portal.Calls[0]);
+        Assert.StartsWith("user next viewer", Portal.Calls[1], StringComparison.Ordinal);
     }
 
     [Fact]

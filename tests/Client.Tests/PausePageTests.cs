@@ -48,7 +48,7 @@ public sealed class PausePageTests : Circuit
     public void What_if_asks_about_a_switch()
     {
         Portal.Status = Samples.Healthy();
-        Visit("what-if").Find("[name=switch-seconds]").Change("30");
+        Visit("what-if").Find("[name=switch-seconds]").Input("30");
         Assert.Contains("what if web-pair", Portal.Calls);
     }
 }

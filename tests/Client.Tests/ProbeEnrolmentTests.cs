@@ -16,7 +16,7 @@ public sealed class ProbeEnrolmentTests : Circuit
         Services.GetRequiredService<NavigationManager>().NavigateTo(link.GetAttribute("href")!);
         var page = Render<Access>();
 
-        page.Find("[aria-labelledby=enrolment] input").Change("office");
+        page.Find("[aria-labelledby=enrolment] input").Input("office");
         page.Find("[aria-labelledby=enrolment] button").Click();
 
         Assert.Equal(["enrol web-pair office 60 as probe"], Portal.Calls);

@@ -26,7 +26,7 @@ public sealed class TrafficPageTests : Circuit
         var page = Service();
         page.FindAll(".tabs button").Single(tab => tab.TextContent == "Connections").Click();
         Assert.Empty(page.FindAll("#connections table"));
-        page.Find("#connections input").Change("198.51.100.7");
+        page.Find("#connections input").Input("198.51.100.7");
         page.Find("#connections select").Change("192.168.2.253:80");
         page.Find("#connections form").Submit();
         Assert.Equal(["198.51.100.7:40000", "TCP 192.168.2.254:80", "192.168.2.253:80", "ESTABLISHED", "899"],

@@ -106,7 +106,7 @@ public sealed class StoryTests(Demonstration demonstration)
         var create = page.GetByRole(AriaRole.Button, new() { Name = "Create second-pair" });
         string[] voters = ["192.168.2.252", "192.168.2.253"];
         foreach (var voter in voters)
-            await page.GetByLabel(voter, new() { Exact = true }).UncheckAsync();
+            await Assertions.Expect(page.GetByLabel(voter, new() { Exact = true })).Not.ToBeCheckedAsync();
         await Assertions.Expect(create).ToBeDisabledAsync();
         foreach (var voter in voters)
             await page.GetByLabel(voter, new() { Exact = true }).CheckAsync();

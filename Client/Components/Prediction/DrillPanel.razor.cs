@@ -10,7 +10,7 @@ public sealed partial class DrillPanel
     private ConfirmDialog? _dialog;
     private IReadOnlyList<DrillPlan> _presets = [];
     private DrillPlan? _chosen;
-    private int _seconds = 30;
+    private int? _seconds = 30;
 
     [Parameter, EditorRequired]
     public ClusterPage Page { get; set; } = null!;

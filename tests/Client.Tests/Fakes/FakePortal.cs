@@ -36,6 +36,8 @@ public sealed partial class FakePortal : IPortal
     /// <value>Calls that change something, in order.</value>
     public List<string> Calls { get; } = [];
 
+    public string? LastPassword { get; private set; }
+
     public PortalError? Refusal { get; set; }
 
     public TopologyDocument Document { get; set; } = new(CanonicalJson.WriteIndented(Samples.Topology()), "\"12\"", 12);
@@ -278,8 +280,11 @@ public sealed partial class FakePortal : IPortal
         Task.FromResult<IReadOnlyList<UserInfo>>([new("ada", Roles.Admin, Now.AddDays(-3), Now.AddMinutes(-1), "\"a1\""), new("li", Roles.Viewer, Now.AddDays(-2), null, "\"b2\"")]);
 
     public Task<Answer<UserInfo>> SaveUser(
-        string name, Grant grant, string? password, string? etag, CancellationToken cancellationToken = default) =>
-        Give($"user {name} {Words(grant)} {etag}", new UserInfo(name, grant.Role, Now, null, "\"c3\""));
+        string name, Grant grant, string? password, string? etag, CancellationToken cancellationToken = default)
+    {
+        LastPassword = password;
+        return Give($"user {name} {Words(grant)} {etag}", new UserInfo(name, grant.Role, Now, null, "\"c3\""));
+    }
 
     public Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default) =>
         Give($"test alerts {cluster}", ClusterAlerts.None);

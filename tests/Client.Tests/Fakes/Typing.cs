@@ -4,9 +4,16 @@ using ClusterPortal.Client.Pages;
 
 namespace ClusterPortal.Client.Tests.Fakes;
 
-/// <summary>Does what the browser's side of the YAML editor does.</summary>
+/// <summary>Does what the browser's side of a text box or of the YAML editor does.</summary>
 public static class Typing
 {
+    /// <summary>Types the text, and leaves the box.</summary>
+    public static void Enter(this AngleSharp.Dom.IElement box, string text)
+    {
+        box.Input(text);
+        box.Change(text);
+    }
+
     public static YamlEditor Editor(this IRenderedComponent<TopologyPage> page) => page.FindComponent<YamlEditor>().Instance;
 
     public static void Type(this IRenderedComponent<TopologyPage> page, string text) =>

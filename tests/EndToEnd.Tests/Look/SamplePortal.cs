@@ -18,7 +18,8 @@ public sealed class SamplePortal : IAsyncDisposable
 
     public Uri Address => new(_app.Urls.First());
 
-    public static async Task<SamplePortal> StartAsync()
+    /// <param name="shared">What all pages talk to. Null: each has its own.</param>
+    public static async Task<SamplePortal> StartAsync(FakePortal? shared = null)
     {
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions
         {
@@ -34,7 +35,7 @@ public sealed class SamplePortal : IAsyncDisposable
         builder.Services.AddAuthentication(SignedIn.Name).AddScheme<AuthenticationSchemeOptions, SignedIn>(SignedIn.Name, null);
         builder.Services.AddAuthorization();
         builder.Services.AddDashboard();
-        builder.Services.AddScoped<IPortal>(_ => Showcase.Portal());
+        builder.Services.AddScoped<IPortal>(_ => shared ?? Showcase.Portal());
         var app = builder.Build();
         app.UseRequestLocalization(o => o.SetDefaultCulture(Dashboard.Cultures[0]).AddSupportedCultures([.. Dashboard.Cultures]).AddSupportedUICultures([.. Dashboard.Cultures]));
         app.UseRouting();
