@@ -98,7 +98,7 @@ public sealed partial class ClusterNode
         _connectivity = new Connectivity(_step, _cluster, _peers, _quorum);
         _views = new ViewAgreement(_step, _cluster, _self, _peers, _quorum, stored?.TermCeiling ?? 0);
         _latecomers = new Latecomers(_step, _cluster, _peers, _quorum, _views);
-        _groups = new NodeGroups(_step, _cluster, _self, _peers, () => _quorum.Exclusive, start.Handover);
+        _groups = new NodeGroups(_step, _cluster, _self, _peers, () => _quorum.Exclusive, LatestAttributes, start.Handover);
         _fencer = new Fencer(_step, _cluster, _self, _peers, _quorum, _groups.Table);
         _absent = new AbsentNodes(_step, _cluster, _peers, _quorum, _grants, _fencer, stored?.AbsentNodes ?? []);
         _removed = new RemovedNodes(_cluster, _peers, _quorum, stored, start.Topology);
@@ -222,7 +222,7 @@ public sealed partial class ClusterNode
 
     private Attributes ComposeAttributes(AttributeRecord onDisk) => new(
         _step, _cluster, _self, _peers, _views, _grants, _latecomers,
-        new UnseenCopies(_step, _cluster, _peers, _views, _fencer, _groups.StopLimits),
+        new UnseenCopies(_step, _cluster, _peers, _views, _fencer, _groups.StopLimits), _groups.Roles,
         new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
         new AttributeWriter(_step, _cluster, _self, _boot, _peers, _views, new CloneSequencer(_step, _coordinator.Forecasts.Of)));
 

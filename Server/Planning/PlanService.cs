@@ -23,7 +23,7 @@ public sealed class PlanService(
         var checkedPlan = topologies.Plan(cluster, topology);
         if (checkedPlan.Value is not { } plan || TopologyRules.Forbid(plan.Problems) || plan.Changes.Count == 0 || live.Find(cluster) is not { } there)
             return checkedPlan;
-        topology = TopologySecrets.Restore(topology, there.Head.Topology).Topology; // else *** would count as a change
+        topology = StoredValues.Restore(topology, there.Head.Topology).Topology; // else *** would count as a change
         return Answers.Ok(await For(there).PlanChangeAsync(plan, topology, askNodes, cancellationToken));
     }
 

@@ -81,7 +81,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     {
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<TopologyPlan>(cluster);
-        var (meant, missing) = TopologySecrets.Restore(topology, head.Topology);
+        var (meant, missing) = StoredValues.Restore(topology, head.Topology);
         var returned = AppliedFile.Returned(meant, head.Topology);
         var broken = TopologyRules.CheckChange(meant, head.Topology);
         var problems = ProblemLimits.First([.. NameProblems(cluster, meant), .. missing, .. returned, .. broken]);
@@ -97,7 +97,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             return new(null, (await StaleAsync(there.Head, edit.ETag, cancellationToken)).Error);
         var (meant, missing) = edit.Restores is { } number
             ? (SecretMark.AddTo(edit.Topology, there.Head.MarksSince(number)), [])
-            : TopologySecrets.Restore(edit.Topology, there.Head.Topology);
+            : StoredValues.Restore(edit.Topology, there.Head.Topology);
         var stored = edit.Restores is null && edit.EndsTrial is null ? there.Head.Topology : meant;
         List<ValidationProblem> problems = [.. NameProblems(edit.Cluster, meant), .. missing, .. TopologyRules.CheckChange(meant, stored)];
         return HasErrors(problems) ? Answers.Invalid<PreparedEdit>(problems) : Answers.Ok(new PreparedEdit(there, meant));
@@ -230,7 +230,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             : null;
 
     private static List<ValidationProblem> CreationProblems(ClusterTopology topology) =>
-        [.. TopologySecrets.Restore(topology, current: null).Problems, .. TopologyRules.CheckChange(topology, stored: null)];
+        [.. StoredValues.Restore(topology, current: null).Problems, .. TopologyRules.CheckChange(topology, stored: null)];
 
     private static bool HasErrors(IEnumerable<ValidationProblem> problems) => problems.Any(p => p.Severity == "error");
 

@@ -34,7 +34,7 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
             var parsed = TopologyText.Parse(document, there.Head.Topology);
             if (parsed.Error is { } malformed)
                 return new(null, malformed);
-            draft = TopologySecrets.Restore(parsed.Value!, there.Head.Topology).Topology; // else *** would count as a change
+            draft = StoredValues.Restore(parsed.Value!, there.Head.Topology).Topology; // else *** would count as a change
             if (TopologyRules.Check(draft) is var problems && TopologyRules.Forbid(problems))
                 return Answers.Invalid<WhatIfAnswer>(problems);
         }

@@ -17,4 +17,10 @@ public sealed record CopyReport(string Resource, bool Primary, int? Score = null
 
     /// <value>True: it is a primary, and a majority has recorded that only this copy is current. Null: it is not.</value>
     public bool? Alone { get; init; }
+
+    /// <value>
+    /// Only where the topology omits commitAlone. True: it counts as true. False: the server has refused the agent's setting. Null: the
+    /// administrator's own setting holds, or not all agents are upgraded.
+    /// </value>
+    public bool? CommitAlone { get; init; }
 }

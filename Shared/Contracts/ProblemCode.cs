@@ -295,7 +295,10 @@ public static class ProblemCode
     /// <manual severity="warning" subject="real server" details="load-balancing.md#when-a-real-servers-node-is-lost"/>
     public const string ServerLost = "server-lost";
 
-    /// <summary>A PostgreSQL primary waits for no standby, although another copy is set to. A failover can lose rows.</summary>
+    /// <summary>
+    /// A PostgreSQL primary waits for no standby, although another copy is set to, or because the agent cannot change its setting. A
+    /// failover can lose rows.
+    /// </summary>
     /// <manual severity="warning" subject="group" details="guides/postgresql.md#change-a-setting"/>
     public const string NotSynchronous = "not-synchronous";
 

@@ -162,6 +162,13 @@ internal static class ProblemRemedies
     public static Sentence AllowLoneCommits(string field) =>
         $"Let the primary commit alone with \"clusterportal edit --set {field}=true\", or set it to false to keep waiting.";
 
+    internal static Sentence AllowAlterSystem(string field) =>
+        $"PostgreSQL's log says why. Correct that, or keep asynchronous replication with \"clusterportal edit --set {field}=false\".";
+
+    internal static Sentence SaveLostRows(string clone) =>
+        $"Run \"clusterportal-agent rebuild {clone}\" on that node. It keeps the old data in a folder, from which you can start a "
+        + $"separate server and copy the missing rows to the primary.";
+
     public static Sentence LoadIpvs => $"Run \"modprobe ip_vs\" on the node. In a container, load the module on the host.";
 
     public static Sentence MakeAvailable(string nodes) => $"Make {nodes} available again.";

@@ -80,7 +80,7 @@ public static class RemedyGuide
         ProblemCode.HostUnready => [PrepareHost, OpenStandbyPort, RepairStandbyService],
         ProblemCode.LastCopy => [RestoreStandby, AllowLoneCommits("/groups/GROUP/resources/CLONE/commitAlone")],
         ProblemCode.LastVote => [RestoreHeartbeats],
-        ProblemCode.NotSynchronous => [MatchSynchronousSettings(Node)],
+        ProblemCode.NotSynchronous => [MatchSynchronousSettings(Node), AllowAlterSystem("/groups/GROUP/resources/CLONE/commitAlone")],
         ProblemCode.PortalUpkeep => [ReplaceToken, RenewPortalCertificate, UpgradeDatabase],
         ProblemCode.CertificateExpired => [RenewCertificate, RenewCertificateOn(Node)],
         ProblemCode.CannotTakeOver => [RepairPredecessor(Node)],

@@ -12,7 +12,7 @@ public static class Commits
     public static Sentence? WouldStop(ClusterView view, string clone, Func<string, bool> stays)
     {
         ArgumentNullException.ThrowIfNull(view);
-        if (MayCommitAlone(view.Status.Topology, clone))
+        if (MayCommitAlone(view, clone))
             return null;
         var running = view.Reports.SelectMany(report => report.Copies ?? [], (report, copy) => (report.Node, Copy: copy))
             .Where(one => one.Copy.Resource == clone).ToList();
@@ -30,6 +30,27 @@ public static class Commits
         return $"Writes to {clone} stop, because too few replicating standbys are left to confirm a commit.";
     }
 
-    private static bool MayCommitAlone(ClusterTopology topology, string clone) => topology.Groups.SelectMany(group => group.Resources)
-        .Any(resource => resource is OcfResource { CommitAlone: true } && resource.Name == clone);
+    /// <summary>Why some primary commits nothing now; null: each does.</summary>
+    public static Sentence? Obstacle(ClusterView view)
+    {
+        var copies = view.Reports.SelectMany(report => report.Copies ?? []).ToList();
+        foreach (var primary in copies.Where(copy => copy.Primary))
+        {
+            var clone = primary.Resource;
+            if (primary.NeededStandbys > copies.Count(copy => copy.Resource == clone && copy.Replicating == true))
+                return $"The commits of {clone} wait for a standby. Add one, or change the setting that asks for it.";
+        }
+
+        var refusal = view.Reports.SelectMany(report => report.Warnings).FirstOrDefault(IsRefusal);
+        return refusal is null ? null : Sentence.Reported(refusal);
+
+        static bool IsRefusal(string warning) => NodeWarning.CodeOf(warning) == NodeWarning.CannotCommit;
+    }
+
+    internal static bool MayCommitAlone(ClusterView view, string clone)
+    {
+        var resources = view.Status.Topology.Groups.SelectMany(group => group.Resources).OfType<OcfResource>();
+        return resources.FirstOrDefault(resource => resource.Name == clone)?.CommitAlone
+            ?? view.Reports.SelectMany(report => report.Copies ?? []).Any(copy => copy.Resource == clone && copy.CommitAlone == true);
+    }
 }

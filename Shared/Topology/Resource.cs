@@ -212,7 +212,10 @@ public sealed record OcfResource : Resource
     /// <value>For a coordinated clone; null: its monitor's timeout. 0: it gets no notifications.</value>
     public int? NotifyTimeoutMs { get; init; }
 
-    /// <value>True: a PostgreSQL primary commits without a standby once a majority has recorded that. Otherwise it waits for one.</value>
+    /// <value>
+    /// True: a PostgreSQL primary waits for a standby, and commits without one once a majority has recorded that. False: its own settings
+    /// decide. Null: true, unless the primary already waits for a standby by its own settings.
+    /// </value>
     public bool? CommitAlone { get; init; }
 
     [JsonIgnore]

@@ -46,6 +46,19 @@ def blackout(admin: Administrator, node: str) -> Iterator[bool]:
         yield any([stack.enter_context(power_loss(admin, one)) for one in sorted(NODES, key=node.__ne__)])
 
 
+@stopping
+@contextlib.contextmanager
+def pulled_cable(admin: Administrator, node: str) -> Iterator[bool]:
+    """Only that of the LAN. Heartbeats go on over the second network."""
+    host = admin.lab.host(node)
+    was_on = host.group.runs()
+    if was_on:
+        host.cable(plugged=False, card="eth0")
+    yield was_on
+    if host.group.runs():
+        host.cable(plugged=True, card="eth0")
+
+
 def shut_down(admin: Administrator, node: str) -> bool:
     if admin.run(node, "systemd-run --on-active=0 --timer-property=AccuracySec=1ms systemctl poweroff").returncode:
         return False
@@ -85,6 +98,7 @@ def dropping(table: str, *matches: str):
 
 
 partition = silencing(dropping("partition", 'iifname "eth*"', 'oifname "eth*"'))
+blocked_heartbeats = silencing(dropping("heartbeats", "udp dport 694"))
 killed_agent = silencing(lasting("systemctl kill --kill-whom=main --signal=KILL clusterportal-agent"))
 
 
@@ -115,6 +129,7 @@ FAULTS = {
     "blocked replication": blocked_replication,
     "full disk": full_disk,
     "partition": partition,
+    "pulled cable": pulled_cable,
     "network pause": network_pause,
     "killed agent": killed_agent,
     "move": move,

@@ -5,7 +5,7 @@ import time
 from collections.abc import Iterator
 
 from administrator import Administrator
-from faults import blackout, blocked_replication, crash, full_disk, hang, power_loss, shutdown, standby
+from faults import blackout, blocked_replication, crash, full_disk, hang, power_loss, pulled_cable, shutdown, standby
 from mistakes import SETTINGS, hung_archive, mistyped_setting, no_free_connection, sql, stray_promotion
 from page import Failure
 from servers import NODES
@@ -14,6 +14,11 @@ from servers import NODES
 def primary_loses_power(admin: Administrator, primary: str, *_: str) -> None:
     with power_loss(admin, primary):
         admin.await_writes()
+
+
+def primary_loses_its_cable(admin: Administrator, primary: str, *_: str) -> None:
+    with pulled_cable(admin, primary):
+        admin.until("writes succeed", admin.writes(), 30)
 
 
 def primary_crashes(admin: Administrator, primary: str, *_: str) -> None:
@@ -243,7 +248,7 @@ def redis_cannot_save(admin: Administrator, primary: str, *_: str) -> None:
         admin.await_writes()
 
 
-COMMON = [primary_loses_power, primary_crashes, primary_hangs, one_standby_lags, only_a_stale_standby_is_left,
+COMMON = [primary_loses_power, primary_loses_its_cable, primary_crashes, primary_hangs, one_standby_lags, only_a_stale_standby_is_left,
           former_primary_boots_as_the_next_one_dies, standbys_shut_down_first, stale_copy_is_accepted]
 STORIES = {
     "redis": [*COMMON, redis_cannot_save],

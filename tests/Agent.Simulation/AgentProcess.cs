@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Simulation.Databases;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Contracts;
 
@@ -41,7 +42,8 @@ public sealed partial class AgentProcess
         (_filter, _addresses, _programs) = (new SimulatedFilter(machine), new SimulatedAddresses(this), new SimulatedPrograms(this));
         _needs = new HostNeeds(_addresses.Places, () => null);
         _gate = new VipFilterControl(_filter, _addresses, this);
-        _groups = new GroupRunner(_addresses, _gate, _addresses, machine.Copy ?? (IProgramRunner)_programs,
+        IProgramRunner programs = machine.Copy is { } copy ? new ProgramsBesideCopy(copy, _programs) : _programs;
+        _groups = new GroupRunner(_addresses, _gate, _addresses, programs,
             new RunnerPorts(OnLoop, Answer, (_, _) => { })
             {
                 Serving = Serve,

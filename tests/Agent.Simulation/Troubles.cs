@@ -21,6 +21,8 @@ public sealed class Troubles
     /// <value>By resource: how much longer its start takes, whether it then succeeds or fails.</value>
     public Dictionary<string, TimeSpan> SlowStarts { get; } = new(StringComparer.Ordinal);
 
+    public Dictionary<string, TimeSpan> SlowStops { get; } = new(StringComparer.Ordinal);
+
     /// <value>Null: no program's behaviour depends on its declaration.</value>
     public Func<Resource, ProgramBehaviour>? Behaviour { get; set; }
 
@@ -62,6 +64,7 @@ public sealed class Troubles
         _stops.Clear();
         _ended.Clear();
         SlowStarts.Clear();
+        SlowStops.Clear();
         EmptyStarts.Clear();
         Unfenceable.Clear();
         MigrationsFail = false;

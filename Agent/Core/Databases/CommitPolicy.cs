@@ -51,14 +51,17 @@ internal sealed class CommitPolicy(string node)
     }
 
     /// <param name="patience">How long commits wait for a standby. Null: for ever, and the administrator owns the setting.</param>
-    public CommitDecision OfPrimary(CopyComparison copies, CopyReading own, TimeSpan? patience, Instant now)
+    /// <param name="hasLostVip">The standbys cannot reach it, and may have to take over. A mark would forbid that.</param>
+    public CommitDecision OfPrimary(CopyComparison copies, CopyReading own, TimeSpan? patience, bool hasLostVip, Instant now)
     {
         _standbys.Take(own, copies.Nodes, now);
+        if (hasLostVip)
+            _standbys.ExcuseSilence();
         var isMarked = copies.IsAlone(node);
         if (patience is null && !isMarked && _stage == Stage.Synchronous)
             return new(IsAlone: false);
 
-        if (patience is { } longest && HasNoStandby(copies, longest, now))
+        if (patience is { } longest && !hasLostVip && HasNoStandby(copies, longest, now))
         {
             _stage = Stage.Alone;
             return new(IsAlone: true, own.IsSynchronous ? Due(SettingChange.Clear, now) : SettingChange.None);

@@ -18,6 +18,9 @@ public enum ComparisonResult
 
     /// <summary>No primary is recorded, and the nodes hold different databases. Only an operator knows which one matters.</summary>
     Unrelated,
+
+    /// <summary>No primary is recorded, and the nodes have data in memory. A primary would overwrite it, so an operator chooses.</summary>
+    Unchosen,
 }
 
 public sealed record Comparison(ComparisonResult Result, IReadOnlyList<string> Nodes);
@@ -39,6 +42,9 @@ public enum Divergence
 
     /// <summary>The copy has a history of its own, which may have the name of a recorded one.</summary>
     OtherHistory,
+
+    /// <summary>As primary, the copy has acknowledged writes that its successor lacks. Both may matter.</summary>
+    LostWrites,
 }
 
 /// <summary>What one table says about the copies of a clone. docs/dev/protocol.md argues why a current copy lacks no write.</summary>
@@ -140,6 +146,10 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
         return null;
     }
 
+    /// <summary>The last primary went on without this copy: it committed alone, or while the copy was stopped.</summary>
+    public bool IsKnownStale(string node) =>
+        Record is { Stage: PrimaryStage.Promoted } record && record.Node != node && (record.IsAlone || MarkOf(node).IsCovered);
+
     /// <summary>To be stored before the node's server can connect to a primary.</summary>
     public AttributeValue StartOf(string node) => MarkOf(node).NextStart;
 
@@ -207,13 +217,18 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <summary>Packages create an empty database on every node, and the OCF agent would promote whichever starts first.</summary>
     private Comparison CompareFirstCopies(List<string> answered)
     {
+        var filled = answered.FindAll(node => FactsOf(node)!.Database == CopyFacts.Filled);
+        if (filled.Count > 0)
+            return new(ComparisonResult.Unchosen, [.. filled.Order(StringComparer.Ordinal)]);
+
         var identified = answered.FindAll(node => FactsOf(node)!.Database != CopyFacts.Unknown);
         var databases = identified.Select(node => FactsOf(node)!.Database).Distinct(StringComparer.Ordinal);
         if (databases.Skip(1).Any())
             return new(ComparisonResult.Unrelated, [.. identified.Order(StringComparer.Ordinal)]);
 
-        // A second copy of the database, or a score from a primary, shows that it has been replicated.
-        if (identified is not [var only] || CopyAttributes.ScoreIn(table, clone, only) > FirstScore)
+        // A second copy of the database, or a score from a primary, shows that it has been replicated. Empty copies show nothing.
+        var isReplicated = identified is not [var only] || CopyAttributes.ScoreIn(table, clone, only) > FirstScore;
+        if (isReplicated && !databases.Contains(CopyFacts.Empty, StringComparer.Ordinal))
             return Unavailable;
 
         var unseen = nodes.Except(answered, StringComparer.Ordinal).Where(node => !NeedsRebuild(node)).ToList();

@@ -26,9 +26,14 @@ public enum CopyPhase
 public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, string Parent = "-", ulong Round = 0)
 {
     internal const string Unknown = "-";
+
+    /// <summary>These stand for the identifier that a copy in memory lacks.</summary>
+    internal const string Empty = "empty";
+    internal const string Filled = "filled";
+
     private const string Holds = "h";
 
-    /// <value>The identifier of a comparable copy on disk. Agents of 0.5.0 neither write nor read it.</value>
+    /// <value>The identifier of a comparable copy. Agents of 0.5.0 neither write nor read it.</value>
     public string Database { get; init; } = Unknown;
 
     /// <value>As primary, its agent expects that an absent standby may still run. Agents before 0.7.0 do not.</value>

@@ -23,6 +23,8 @@ public static class CopyRatings
         {
             ComparisonResult.Pending => rating with { IsPending = true },
             ComparisonResult.Unrelated => rating with { Veto = $"{nodes} hold different databases, and none has been the primary" },
+            ComparisonResult.Unchosen =>
+                rating with { Veto = $"there is data on {nodes}, and the first primary will overwrite all other copies" },
             ComparisonResult.Missing => rating with { Veto = Missing(clone, nodes) },
             _ when !comparison.Nodes.Contains(node, StringComparer.Ordinal) =>
                 rating with { Veto = $"{clone} has later writes on {nodes}" },

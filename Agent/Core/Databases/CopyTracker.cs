@@ -26,8 +26,14 @@ public sealed class CopyTracker(string node)
     /// <value>It has been behind, or as primary unable to commit, for longer than a failover explains.</value>
     public bool IsUnwell { get; private set; }
 
+    /// <value>It serves as primary, although another copy has succeeded it.</value>
+    public bool IsStray { get; private set; }
+
     /// <value>How long a primary's commits wait for a standby. Null: for ever.</value>
     public TimeSpan? Patience { get; set; }
+
+    /// <value>Neither clients nor standbys reach it as primary.</value>
+    public bool HasLostVip { get; set; }
 
     /// <value>To be carried out once all writes of the last <see cref="Take"/> are stored.</value>
     public SettingChange Setting { get; private set; }
@@ -41,6 +47,7 @@ public sealed class CopyTracker(string node)
         Facts = new(phase, Parent: held?.Parent ?? CopyFacts.Unknown);
         IsLate = false;
         IsUnwell = false;
+        IsStray = false;
         _keeper = new(node);
         _commits = new(node);
         Setting = SettingChange.None;
@@ -71,7 +78,7 @@ public sealed class CopyTracker(string node)
 
         Setting = holdsRole ? SettingChange.None : _commits.OfStandby(reading, Patience, now);
         if (holdsRole)
-            return reading is { IsPrimary: true } && !copies.IsStray(node, reading) ? KeepRecord(copies, reading, now) : [];
+            return reading is { IsPrimary: true } ? KeepRecord(copies, reading, now) : [];
         // An older agent has promoted its copy, and keeps no record.
         return copies is { Record: not null, Primary: { } primary } && copies.FactsOf(primary) is null
             ? [new(PrimaryRecord.KeyOf(copies.Clone), Value: null)]
@@ -83,9 +90,12 @@ public sealed class CopyTracker(string node)
 
     private List<AttributeValue> KeepRecord(CopyComparison copies, CopyReading reading, Instant now)
     {
-        var decision = _commits.OfPrimary(copies, reading, Patience, now);
+        IsStray = copies.IsStray(node, reading);
+        if (IsStray)
+            return [];
+        var decision = _commits.OfPrimary(copies, reading, Patience, HasLostVip, now);
         Setting = decision.Change;
-        return _keeper.Advance(copies, reading, decision, now);
+        return _keeper.Advance(copies, reading, decision, HasLostVip, now);
     }
 
     private CopyFacts JudgeStandby(CopyComparison copies, CopyReading? reading, bool isVacant, Instant now)
@@ -111,11 +121,15 @@ public sealed class CopyTracker(string node)
             return new(CopyPhase.NeedsRebuild);
         if (reading.IsPrimary)
             return new(CopyPhase.Recovering);
-        return new(CopyPhase.Comparable, reading.Position, reading.Parent, copies.Round)
-        {
-            Database = reading.IsInMemory ? CopyFacts.Unknown : reading.Database,
-        };
+        return new(CopyPhase.Comparable, reading.Position, reading.Parent, copies.Round) { Database = IdentifierOf(reading) };
     }
+
+    private static string IdentifierOf(CopyReading reading) => reading switch
+    {
+        { IsInMemory: false } => reading.Database,
+        { IsEmpty: true } => CopyFacts.Empty,
+        _ => CopyFacts.Filled,
+    };
 
     /// <summary>Of an empty server: it has restarted without its files, and would empty the others.</summary>
     private bool HasLostData(PrimaryRecord? record, CopyReading reading) =>

@@ -13,7 +13,7 @@ internal sealed class RecordKeeper(string node)
     private Instant _nextFloor = Instant.Past;
 
     /// <returns>To be stored in this order.</returns>
-    public List<AttributeValue> Advance(CopyComparison copies, CopyReading reading, CommitDecision commits, Instant now)
+    public List<AttributeValue> Advance(CopyComparison copies, CopyReading reading, CommitDecision commits, bool hasLostVip, Instant now)
     {
         // Under the mark, a promotion is as safe as with a synchronous standby.
         var own = commits.IsAlone ? reading with { IsSynchronous = true } : reading;
@@ -24,7 +24,7 @@ internal sealed class RecordKeeper(string node)
             && (known.Database, known.Floor.History, known.IsSynchronous) == (own.Database, own.Position.History, own.IsSynchronous)
             ? known
             : null;
-        var floor = last is null ? own.Began : Math.Max(last.Floor.Offset, Acknowledged(copies, own));
+        var floor = last is null ? own.Began : Math.Max(last.Floor.Offset, Acknowledged(copies, own, hasLostVip));
         // After a change to synchronous replication, no standby need have the earlier writes.
         if (last is null && copies.Record is { Stage: PrimaryStage.Promoted } before && before.Floor.History == own.Position.History)
             floor = Math.Max(before.Floor.Offset, own.Applied);
@@ -41,8 +41,14 @@ internal sealed class RecordKeeper(string node)
             own.Followers.Any(one => (one.Node, one.MayConfirm) == (mark.Node, mayConfirm));
     }
 
-    /// <summary>What the best standby has. Without one, an asynchronous primary holds writes that no failover may drop.</summary>
-    private static ulong Acknowledged(CopyComparison copies, CopyReading own) =>
-        own.Followers.Where(follower => follower.Node is null || copies.Nodes.Contains(follower.Node, StringComparer.Ordinal))
-            .Max(follower => follower.Applied) ?? (own is { IsSynchronous: true, NeededStandbys: > 0 } ? 0 : own.Applied);
+    /// <summary>
+    /// What the best standby has. Without one, an asynchronous primary holds writes that no failover may drop, unless it has lost its
+    /// standbys together with its clients.
+    /// </summary>
+    private static ulong Acknowledged(CopyComparison copies, CopyReading own, bool hasLostVip)
+    {
+        var standbys = own.Followers.Where(one => one.Node is null || copies.Nodes.Contains(one.Node, StringComparer.Ordinal));
+        var takesNoWrites = hasLostVip || own is { IsSynchronous: true, NeededStandbys: > 0 };
+        return standbys.Max(one => one.Applied) ?? (takesNoWrites ? 0 : own.Applied);
+    }
 }

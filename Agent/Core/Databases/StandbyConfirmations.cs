@@ -17,6 +17,9 @@ internal sealed class StandbyConfirmations
     /// <value>How far the best standby has replayed. Null: none streams.</value>
     public ulong? Applied { get; private set; }
 
+    /// <summary>The standbys get their whole time once they can reach the primary again.</summary>
+    public void ExcuseSilence() => SilentSince = Instant.Never;
+
     /// <param name="nodes">Those that may run a copy. Any other follower could not take over.</param>
     public void Take(CopyReading own, IReadOnlyList<string> nodes, Instant now)
     {

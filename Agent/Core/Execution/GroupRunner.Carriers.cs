@@ -39,7 +39,8 @@ public sealed partial class GroupRunner
     private void ReportCarrier(GroupRun run, Resource vip, string name)
     {
         _reportedCarriers.Add(name);
-        ports.Answer(new CarrierLost(name, FailureOf(run, vip, name)));
+        var hasEveryVip = run.Addresses.Values.All(address => address.Interface == name);
+        ports.Answer(new CarrierLost(name, FailureOf(run, vip, name), hasEveryVip));
     }
 
     private static GroupFailure FailureOf(GroupRun run, Resource vip, string name) =>

@@ -154,21 +154,6 @@ public sealed partial class GroupRunner(
         Advance(run);
     }
 
-    /// <summary>
-    /// Demotes a coordinated primary that only VIPs follow, ahead of the group's stop. Its secondaries may replicate through a VIP, and
-    /// must get its last writes. The stop still proves the demotion.
-    /// </summary>
-    /// <param name="done">On any thread.</param>
-    public bool TryDemoteFirst(string group, ClusterTopology topology, Action done)
-    {
-        if (_runs.GetValueOrDefault(group) is not { Phase: RunPhase.Started, Change: null, Addresses.Count: > 0 } run
-            || run.Resources.Take(run.Started).LastOrDefault(r => !r.Has(ResourceTraits.NetworkOnly)) is not PrimaryResource role
-            || !role.IsCoordinatedIn(topology.Groups))
-            return false;
-        programs.Stop(group, role, _ => done());
-        return true;
-    }
-
     public void Migrate(MigrateGroup order) =>
         programs.Migrate(order, error => ports.OnLoop(() => ports.Answer(new MigrationResult(order, error))));
 
@@ -340,6 +325,8 @@ public sealed partial class GroupRunner(
         var failed = run.IndexOf(resource);
         if (failed < Math.Min(run.Required, run.Goal))
         {
+            if (run.Resources.Any(one => one is PrimaryResource))
+                ports.Answer(new StartAbandoned(run.Group, resource.Name));
             StopAll(run, (resource.Name, error));
             return;
         }

@@ -10,7 +10,8 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// moves a group away from an owner that is merely unready.
 /// </summary>
 internal sealed class CarrierLosses(
-    StepContext step, ClusterConfig cluster, PeerTable peers, Func<bool> needsMajority, LocalGroups groups, GroupFailures failures)
+    StepContext step, ClusterConfig cluster, PeerTable peers, Func<bool> needsMajority, LocalGroups groups, GroupFailures failures,
+    Successors successors)
 {
     /// <summary>A port that renegotiates its link is back sooner.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -21,6 +22,14 @@ internal sealed class CarrierLosses(
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
     public bool AnyPending => _pending.Count > 0;
+
+    /// <summary>
+    /// The group serves nobody, or is about to move. One that stays with another working VIP does not count: a direct cable between two
+    /// nodes loses its carrier when the other node dies.
+    /// </summary>
+    public bool IsCutOff(Group declared) =>
+        _pending.Exists(loss => loss.Group == declared.Name && (loss.Report.HasEveryVip || successors.AnyFor(declared)))
+        || _failed.Exists(lost => lost.Failure.Group == declared.Name);
 
     public void Take(CarrierLost lost)
     {
@@ -82,32 +91,7 @@ internal sealed class CarrierLosses(
         return heardAt > loss.Since ? heardAt + wait + cluster.Keepalive : loss.Since + wait;
     }
 
-    private bool HasBetterNode(Group declared, Loss loss)
-    {
-        foreach (var other in peers.Up)
-        {
-            if (peers[other].EchoedSequence >= loss.Sequence && IsCandidate(other, declared) && CouldServe(other, declared))
-                return true;
-        }
-
-        return false;
-    }
-
-    private bool IsCandidate(int other, Group declared) =>
-        !peers[other].Last!.Standby && cluster.Declared(other) is { Standby: false, Maintenance: false }
-        && Candidacy.IsCandidate(cluster.Topology, declared, cluster.Name(other));
-
-    private bool CouldServe(int other, Group declared)
-    {
-        var report = peers[other].ReportOf(declared.Name) ?? default;
-        if (report.LacksLink)
-            return false;
-        if (report.Eligibility.State != EligibilityState.Unready)
-            return !report.Eligibility.RulesOut;
-        // A database's standbys replicate through the lost VIP, so they become ready only when this primary has gone.
-        return declared.Resources.ElementAtOrDefault(report.Eligibility.Cause) is PrimaryResource role
-            && role.IsCoordinatedIn(cluster.Topology.Groups);
-    }
+    private bool HasBetterNode(Group declared, Loss loss) => successors.AnyFor(declared, loss.Sequence);
 
     /// <param name="Sequence">A peer's report is newer than the loss if it echoes this packet.</param>
     private sealed record Loss(CarrierLost Report, Instant Since, ulong Sequence)

@@ -14,7 +14,8 @@ internal sealed class NodeGroups
     private readonly HandMigrations _handMigrations;
 
     public NodeGroups(
-        StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Func<bool> needsMajority, NodeHandover? handover)
+        StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Func<bool> needsMajority,
+        Func<AttributeTable> attributes, NodeHandover? handover)
     {
         Table = new LocalGroups(cluster, self);
         Probes = new GroupProbes(step, cluster, peers, Table);
@@ -22,7 +23,9 @@ internal sealed class NodeGroups
         StopLimits = new StopLimits(cluster, self, peers);
         _restarts = new GroupRestarts(step, cluster, peers, Table, Control, Probes, StopLimits);
         _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
-        Carriers = new CarrierLosses(step, cluster, peers, needsMajority, Table, _failures);
+        var successors = new Successors(cluster, peers, attributes);
+        Carriers = new CarrierLosses(step, cluster, peers, needsMajority, Table, _failures, successors);
+        Roles = new PrimaryRoles(cluster, Table, Carriers, successors);
         _handMigrations = new HandMigrations(step, peers, _failures);
         _eligibility = new GroupEligibility(step, Table, _failures);
         Revisions = new GroupRevisions(cluster, Table, Control, _failures, Probes, _eligibility);
@@ -63,6 +66,8 @@ internal sealed class NodeGroups
 
     public CarrierLosses Carriers { get; }
 
+    public PrimaryRoles Roles { get; }
+
     public Notifications Notifications { get; }
 
     public Instant NextDeadline => Instant.Min(Instant.Min(Retries.NextDeadline, Carriers.NextDeadline),
@@ -73,11 +78,15 @@ internal sealed class NodeGroups
     {
         switch (input)
         {
-            case GroupResult result: _results.Take(result); break;
+            case GroupResult result:
+                Roles.Take(result);
+                _results.Take(result);
+                break;
             case ResourceEnded ended: _results.Take(ended); break;
             case GroupFailure failure: _failures.Take(failure); break;
             case CarrierLost lost: Carriers.Take(lost); break;
             case CarrierReturned returned: Carriers.Take(returned); break;
+            case StartAbandoned abandoned: Roles.Take(abandoned); break;
             case FailuresKnown known: _failures.Take(known); break;
             case CleanupRequested cleanup: _failures.Take(cleanup); break;
             case ServedFacts facts: Yields.Take(facts); break;

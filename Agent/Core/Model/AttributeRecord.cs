@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>One version of the attributes. Only a view's coordinator writes, so term and number identify it.</summary>
@@ -18,7 +20,11 @@ public sealed record AttributeRecord(ulong Term, ulong Number, AttributeTable? T
 /// <param name="Stored">The record is on the node's disk.</param>
 /// <param name="Settled">The node has no open grant outside its accepted view.</param>
 /// <param name="Write">What it asks the coordinator to write.</param>
-public sealed record AttributeEntry(AttributeRecord Record, bool Stored, bool Settled, AttributeRequest? Write);
+public sealed record AttributeEntry(AttributeRecord Record, bool Stored, bool Settled, AttributeRequest? Write)
+{
+    /// <value>The agent manages synchronous replication where commitAlone is omitted. One of 0.7.0 does not.</value>
+    public bool KnowsCommitDefault { get; init; }
+}
 
 /// <summary>A read or write, which an <see cref="AttributeStatus"/> answers.</summary>
 /// <param name="Id">Above 0, and never used before by this incarnation.</param>
@@ -52,6 +58,18 @@ public enum AttributeAccess
     Unconfirmed,
 }
 
+/// <summary>What ails the group that has a database's primary role on this node.</summary>
+public enum RoleTrouble
+{
+    None,
+
+    /// <summary>Its VIP is out of service, so neither clients nor standbys reach the primary.</summary>
+    LostVip,
+
+    /// <summary>It has failed here for another resource than the role, and another node could run it.</summary>
+    Yields,
+}
+
 /// <summary>The attributes or the access to them have changed, or requests have ended.</summary>
 /// <param name="Table">The last one that this node knew to be committed, or the one from its disk.</param>
 public sealed record AttributeStatus(
@@ -59,6 +77,12 @@ public sealed record AttributeStatus(
 {
     /// <value>The nodes on which a held copy may run, although the table shows none.</value>
     public IReadOnlyList<string> UnseenCopies { get; init; } = [];
+
+    /// <value>By the name of the clone.</value>
+    public IReadOnlyDictionary<string, RoleTrouble> Troubles { get; init; } = ReadOnlyDictionary<string, RoleTrouble>.Empty;
+
+    /// <value>No node has an agent that lacks <see cref="AttributeEntry.KnowsCommitDefault"/>.</value>
+    public bool AreAllUpgraded { get; init; }
 
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }

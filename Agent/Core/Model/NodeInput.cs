@@ -54,7 +54,11 @@ public sealed record GroupFailure(string Group, string Resource, Sentence Error)
 }
 
 /// <summary>A VIP's interface has lost its carrier. Services would stop with that VIP, so the core decides whether it fails.</summary>
-public sealed record CarrierLost(string Interface, GroupFailure Failure) : NodeInput;
+/// <param name="HasEveryVip">The group has no VIP on another interface.</param>
+public sealed record CarrierLost(string Interface, GroupFailure Failure, bool HasEveryVip = true) : NodeInput;
+
+/// <summary>A group with a primary role has failed to start, and is being stopped. Its result follows.</summary>
+public sealed record StartAbandoned(string Group, string Resource) : NodeInput;
 
 public sealed record CarrierReturned(string Interface) : NodeInput;
 

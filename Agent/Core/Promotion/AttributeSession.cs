@@ -32,7 +32,12 @@ public sealed class AttributeSession(string node, IRoutineClock clock, Action<No
     /// <inheritdoc cref="AttributeStatus.UnseenCopies"/>
     internal IReadOnlyList<string> UnseenCopies => _status.UnseenCopies;
 
+    /// <inheritdoc cref="AttributeStatus.AreAllUpgraded"/>
+    internal bool AreAllUpgraded => _status.AreAllUpgraded;
+
     internal IRoutineClock Clock => clock;
+
+    internal RoleTrouble TroubleOf(string clone) => _status.Troubles.GetValueOrDefault(clone);
 
     /// <summary>The table with the writes that were made without quorum.</summary>
     public AttributeTable LocalTable() => _unsent.Values.Aggregate(Table, (table, change) => table.With(change));

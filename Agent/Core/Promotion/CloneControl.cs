@@ -16,13 +16,15 @@ internal sealed class CloneControl(LocalCopy copy)
         ? copy.Host.DeclaredStopTimeout
         : TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs);
 
+    private bool AwaitsSuccessor => copy.Now < copy.YieldsUntil && copy.Watch.Copies.Primary is null;
+
     /// <summary>A primary that the cluster holds is left alone. Any other primary loses its role first.</summary>
     /// <param name="deadline">Of a recovery in place.</param>
     public async Routine<ActionResult> Start(TimeSpan longest, Instant? deadline = null)
     {
         if (copy.IsCoordinated)
             await copy.Session.AwaitQuorum();
-        await copy.Session.WaitUntil(() => copy.Now >= copy.YieldsUntil || copy.Watch.Copies.Primary is not null, None);
+        await copy.Session.WaitUntil(() => !AwaitsSuccessor, None);
         copy.OnStarting();
         if (await ProbeBeforeStart() is { CannotRun: true } before && copy.IsCoordinated)
             return ActionResult.Failed(before.Detail) with { DidNothing = true };
@@ -57,10 +59,20 @@ internal sealed class CloneControl(LocalCopy copy)
     {
         if (interval == TimeSpan.Zero)
             return copy is { IsCoordinated: true, IsHealthy: true } ? copy.Word : await copy.Probe(cancellation);
+        if (copy.HasYielded)
+            return await Rejoin();
         // Clients wait for that promotion, and its notifications would queue behind the monitor.
         return copy.IsHealthy && copy.AwaitsPromotion && copy.Now < copy.MonitoredAt + interval + longest
             ? copy.Word
             : await Monitor(longest, interval, cancellation);
+    }
+
+    private async Routine<ResourceWord> Rejoin()
+    {
+        if (AwaitsSuccessor || !copy.Session.IsOnline)
+            return ResourceWord.Running($"it is stopped until another copy has become the primary");
+        var start = await Start(TimeSpan.FromMilliseconds(copy.Clone.StartTimeoutMs));
+        return start.Failure is { } failure ? ResourceWord.Unknown(failure) : copy.Word;
     }
 
     /// <summary>A comparison waits for the copy from now on.</summary>

@@ -8,6 +8,12 @@ internal sealed class CopyHold(string node)
 {
     private Finding? _finding;
 
+    /// <summary>The floor that this copy has last recorded as primary. Null: another copy has been promoted since.</summary>
+    private LogPosition? _ownFloor;
+
+    /// <summary>Its successor has begun below that floor, as after recover or accept-copy.</summary>
+    private bool _hasLostWrites;
+
     /// <value>Says whether the program that is rebuilding the copy still runs. Null: there is none.</value>
     public Func<bool>? Rebuilder { get; private set; }
 
@@ -29,7 +35,20 @@ internal sealed class CopyHold(string node)
     public void Release()
     {
         _finding = null;
+        _hasLostWrites = false;
         Rebuilder = null;
+    }
+
+    /// <summary>After each new table.</summary>
+    public void Follow(PrimaryRecord? record)
+    {
+        if (record is not { Stage: PrimaryStage.Promoted })
+            return;
+        if (record.Node == node)
+            _hasLostWrites = false;
+        else if (_ownFloor is { } floor)
+            _hasLostWrites = !record.Forks.Any(fork => fork.History == floor.History && fork.Offset >= floor.Offset);
+        _ownFloor = record.Node == node ? record.Floor : null;
     }
 
     /// <summary>Before a start.</summary>
@@ -61,7 +80,8 @@ internal sealed class CopyHold(string node)
         if (reading is null)
             return null;
         var primary = copies.Record?.Node ?? copies.Clone;
-        var diverged = new Finding($"it has diverged from the history of {primary}", files.Stamp, reading);
+        var hasLostWrites = _hasLostWrites || files.Divergence == Divergence.LostWrites;
+        var diverged = new Finding(DivergedFrom(primary, hasLostWrites), files.Stamp, reading);
         // A later timeline can have the number of this copy's own, and even begin at the same place. So the note is final.
         if (files.Divergence != Divergence.None && !copies.IsAccepted(node))
             return diverged;
@@ -73,10 +93,15 @@ internal sealed class CopyHold(string node)
             CopyFault.LogRemoved => new($"it needs WAL that {primary} has already removed", files.Stamp, reading),
             // Until a promotion has succeeded it can be withdrawn, and then nothing has diverged from it.
             CopyFault.Diverged when copies.Record!.Stage != PrimaryStage.Promoted => diverged,
+            CopyFault.Diverged when hasLostWrites => diverged with { Unnoted = Divergence.LostWrites },
             CopyFault.Diverged => diverged with { Unnoted = copies.DivergenceOf(node, reading) },
             _ => null,
         };
     }
+
+    private static Sentence DivergedFrom(string primary, bool hasLostWrites) => hasLostWrites
+        ? (Sentence)$"it may have acknowledged rows that {primary} lacks, and {primary} may have others"
+        : $"it has diverged from the history of {primary}";
 
     private sealed record Finding(Sentence Reason, long? Stamp, CopyReading? Reading = null)
     {

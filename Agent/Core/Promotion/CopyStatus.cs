@@ -38,6 +38,7 @@ public sealed class CopyStatus
         NeededStandbys = Watch.Reading?.NeededStandbys is > 0 and var needed ? needed : null,
         Asynchronous = WaitsForNoStandby && !IsAlone ? true : null,
         Alone = IsAlone ? true : null,
+        CommitAlone = Watch.Commits.Default,
     };
 
     public IEnumerable<string> Warnings => new[] { Warning, StandstillWarning }.OfType<string>();

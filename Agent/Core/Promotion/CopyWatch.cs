@@ -22,6 +22,8 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
 
     public CopyHold Hold { get; } = new(session.Node);
 
+    public CommitMode Commits { get; } = new(host, session);
+
     /// <value>The latest one while the server runs.</value>
     public CopyReading? Reading { get; private set; }
 
@@ -33,6 +35,8 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     public bool IsLate => _tracker.IsLate;
 
     public bool IsUnwell => _tracker.IsUnwell;
+
+    public bool IsStray => _tracker.IsStray;
 
     public bool ReplayStandsStill => _tracker.ReplayStandsStill;
 
@@ -62,7 +66,8 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     public void Follow()
     {
         var copies = Copies;
-        var leaving = host.Patience is null ? 0 : copies.Nodes.Count(node => copies.IsStopping(node) || copies.IsStopped(node));
+        Hold.Follow(copies.Record);
+        var leaving = Commits.Patience is null ? 0 : copies.Nodes.Count(node => copies.IsStopping(node) || copies.IsStopped(node));
         var before = _seen;
         _seen = (copies.Primary, copies.Round, copies.Record?.IsAlone == true, leaving);
         if (before != _seen)
@@ -149,6 +154,8 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
         var isStored = await session.Store(writes.TakeWhile(_ => generation == _generation));
         if (isStored && generation == _generation)
             await ChangeSetting(copies.Nodes);
+        if (isStored && generation == _generation && Phase == CopyPhase.Primary && !IsStray && reading is not null)
+            await Commits.Settle(copies, reading);
         Publish();
         if (before != (IsLate, Hold.Reason is null, Reading?.WriteObstacle))
             host.Changed();
@@ -158,7 +165,8 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
 
     private IReadOnlyList<AttributeValue> Track(CopyComparison copies, CopyReading? reading, bool holdsRole)
     {
-        _tracker.Patience = host.Patience;
+        _tracker.Patience = Commits.Patience;
+        _tracker.HasLostVip = session.TroubleOf(host.Clone.Name) != RoleTrouble.None;
         return _tracker.Take(copies, reading, holdsRole, session.Clock.Now);
     }
 

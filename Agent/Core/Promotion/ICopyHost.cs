@@ -21,8 +21,10 @@ public interface ICopyHost
     /// <value>Zero: the OCF agent gets no notifications.</value>
     TimeSpan NotifyTimeout { get; }
 
-    /// <value>How long a primary's commits wait for a standby before it commits alone. Null: for ever.</value>
-    TimeSpan? Patience { get; }
+    /// <value>As the newest revision declares it.</value>
+    bool? CommitAlone { get; }
+
+    TimeSpan Deadtime { get; }
 
     /// <value>Null: the cluster has only the OCF agent's exit codes and scores.</value>
     IDatabase? Database { get; }

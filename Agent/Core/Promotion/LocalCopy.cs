@@ -81,8 +81,11 @@ internal sealed class LocalCopy
     /// <value>When a monitor last showed that a demotion has worked.</value>
     public Instant DemotedAt { get; private set; } = Instant.Past;
 
-    /// <value>After a failed recovery in place: until when its next start lets another copy's promotion go first.</value>
+    /// <value>After a failed recovery in place, or the loss of its VIP: until when its next start lets another copy's promotion go first.</value>
     public Instant YieldsUntil { get; private set; } = Instant.Past;
+
+    /// <value>It was stopped only so that another copy could be promoted. That is no failure, and its monitor starts it again.</value>
+    public bool HasYielded { get; private set; }
 
     public Instant MonitoredAt { get; private set; } = Instant.Past;
 
@@ -145,12 +148,22 @@ internal sealed class LocalCopy
 
     public void OnDemotionProven() => DemotedAt = Now;
 
-    public void OnStarting() => DemotedAt = Instant.Past;
+    public void OnStarting()
+    {
+        DemotedAt = Instant.Past;
+        HasYielded = false;
+    }
 
     public void OnRecoveryFailed() => YieldsUntil = Now + CopyTracker.RecoveryDeadline;
 
-    /// <summary>A clean shutdown needs room, so the server counts as failed and is killed.</summary>
-    public void OnDiskFull() => Enter(Stage with { Failed = true });
+    public void OnYielded()
+    {
+        YieldsUntil = Now + CopyTracker.RecoveryDeadline;
+        HasYielded = true;
+    }
+
+    /// <summary>The server counts as failed and is killed: a clean shutdown needs room, and sends its log to the standbys.</summary>
+    public void OnMustBeKilled() => Enter(Stage with { Failed = true });
 
     /// <summary>Replication that works shows that a failed notification has done no harm.</summary>
     public void OnReplicating() => _turns.FailedNotice = null;

@@ -35,15 +35,21 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         if ((await Ask(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero,
             cancellation)).Condition == ResourceCondition.Stopped)
             return ActionResult.Done;
+        var yields = MustYield();
         copy.OnLeavingRole();
-        var result = await (copy.IsCoordinated ? DemoteInTurn(cancellation) : Demote(longest, cancellation))
-            ?? await Recover(cancellation);
+        var result = yields ? await Yield(cancellation) : await Resign(longest, cancellation);
         copy.OnRoleLeft();
+        if (yields)
+            copy.Watch.Resume(); // the comparison need not wait for this copy any longer
         return result;
     }
 
     public async Routine<ResourceWord> Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
+        // The OCF agent would take the scores of the standbys that cannot reach the VIP. The server's answer shows that it runs.
+        var isCutOff = copy.Session.TroubleOf(role.Of) != RoleTrouble.None && copy.Watch is { Reading.IsPrimary: true, IsStray: false };
+        if (interval > TimeSpan.Zero && isCutOff && copy is { IsHeld: true, IsHealthy: true })
+            return copy.Word;
         var word = interval > TimeSpan.Zero || !copy.IsCoordinated ? await copy.Monitor(longest, interval, cancellation)
             : await copy.Refresh(cancellation) ?? copy.Word;
         if (copy.IsInDoubt)
@@ -51,9 +57,15 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         if (copy.HasKilledPromotion)
             return ResourceWord.Unknown($"the failed promotion of {role.Of} may still take effect");
         copy.OnRoleClaimed();
+        if (copy.IsHeld && interval > TimeSpan.Zero && copy.Watch is { IsStray: true, Copies.Record.Node: var successor })
+        {
+            copy.OnMustBeKilled();
+            return ResourceWord.Unknown($"the copy on {successor} has replaced it as primary") with { Unreachable = true };
+        }
+
         if (copy.IsHeld && interval > TimeSpan.Zero && await FullFolder() is { } full)
         {
-            copy.OnDiskFull();
+            copy.OnMustBeKilled();
             return ResourceWord.Unknown(CopyHold.DiskIsFull(full)) with { Unreachable = true };
         }
 
@@ -64,6 +76,31 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         return !copy.IsHeld ? ResourceWord.Stopped(copy.IsHealthy ? $"{role.Of} is secondary" : word.Detail)
             : copy.IsHealthy ? word
             : ResourceWord.Unknown(word.Detail);
+    }
+
+    /// <summary>Under the mark no other copy could take over.</summary>
+    private bool MustYield() => copy.Host.Database is not null && copy.Session.TroubleOf(role.Of) == RoleTrouble.Yields
+        && copy.Watch.Copies.Record is { IsAlone: false };
+
+    private async Routine<ActionResult> Resign(TimeSpan longest, CancellationToken cancellation)
+    {
+        var demotion = copy.IsCoordinated ? await DemoteInTurn(cancellation) : await Demote(longest, cancellation);
+        return demotion ?? await Recover(cancellation);
+    }
+
+    /// <summary>
+    /// Stops the copy, so that the standbys are compared as after its power loss. Demoted, it would outrank them by writes that it could
+    /// not send, and would later confirm commits that it does not have. A kill leaves no shutdown checkpoint by which it diverges.
+    /// </summary>
+    private async Routine<ActionResult> Yield(CancellationToken cancellation)
+    {
+        copy.OnRoleDoubted();
+        if (!await copy.TryKill())
+            await DemoteInTurn(cancellation);
+        var stop = await StopCopy(cancellation);
+        if (stop.Ok)
+            copy.OnYielded();
+        return stop;
     }
 
     /// <summary>A healthy DRBD primary refuses while its device is open, and the caller repeats the demotion.</summary>
@@ -100,11 +137,8 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
     private async Routine<ActionResult> Recover(CancellationToken cancellation)
     {
         var wasInterrupted = copy.HasKilledPromotion;
-        copy.OnRoleDoubted();
-        var stop = await copy.TryKill() ? ActionResult.Done
-            : await copy.Act(CopyAction.Stop, TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs), cancellation);
-        if (await copy.Probe(cancellation) is { Condition: not ResourceCondition.Stopped } word)
-            return ActionResult.Failed(stop.Failure ?? word.Detail);
+        if (await StopCopy(cancellation) is { Ok: false } failed)
+            return failed;
         var timeout = TimeSpan.FromMilliseconds(copy.Clone.StartTimeoutMs);
         Instant? deadline = copy.Host.Database is not null && copy.Watch.Copies.Record is { HasDeadline: true }
             ? copy.Now + CopyTracker.RecoveryDeadline
@@ -113,6 +147,16 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
             await new CloneControl(copy).Start(timeout, deadline);
         if (!copy.IsHealthy && deadline is not null)
             copy.OnRecoveryFailed();
+        return ActionResult.Done;
+    }
+
+    private async Routine<ActionResult> StopCopy(CancellationToken cancellation)
+    {
+        copy.OnRoleDoubted();
+        var stop = await copy.TryKill() ? ActionResult.Done
+            : await copy.Act(CopyAction.Stop, TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs), cancellation);
+        if (await copy.Probe(cancellation) is { Condition: not ResourceCondition.Stopped } word)
+            return ActionResult.Failed(stop.Failure ?? word.Detail);
         return ActionResult.Done;
     }
 
@@ -129,7 +173,7 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
     {
         if (copy.Watch.Reading is not { } own || copy.Watch.Copies.ReplicatingCopies == 0)
             return false;
-        var needed = copy.Host.Patience is null ? own.NeededStandbys : 0;
+        var needed = copy.Watch.Commits.Patience is null ? own.NeededStandbys : 0;
         return own.Followers.Count(follower => follower.Applied is not null) > needed;
     }
 }

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
@@ -10,7 +11,7 @@ namespace ClusterPortal.Agent.Core.Replication;
 /// <summary>This node's part in keeping the cluster's attributes. docs/dev/protocol.md argues why a read is never out of date.</summary>
 internal sealed class Attributes(
     StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, ViewAgreement views, LeaseGrants grants,
-    Latecomers latecomers, UnseenCopies unseen, AttributeRegister register, AttributeWriter writer)
+    Latecomers latecomers, UnseenCopies unseen, PrimaryRoles roles, AttributeRegister register, AttributeWriter writer)
 {
     private readonly AttributeRequests _requests = new(step);
     private AttributeStatus _status = new(AttributeAccess.NoQuorum, register.Table, []);
@@ -63,7 +64,7 @@ internal sealed class Attributes(
             ? writer.Advance(register, isCommitted, _requests.NextWrite)
             : Instant.Never;
         var record = IsAnyPeerBehind() ? register.Record : register.Record with { Table = null };
-        Entry = new(record, register.Vouches, settledAt <= step.Now, _requests.NextWrite);
+        Entry = new(record, register.Vouches, settledAt <= step.Now, _requests.NextWrite) { KnowsCommitDefault = true };
         NextDeadline = ((Instant[])[writesAt, settledAt, _obstacleCountsAt, _requests.NextDeadline, unseen.NextDeadline])
             .Where(at => at > step.Now).Aggregate(Instant.Never, Instant.Min);
         return before != register.Record;
@@ -98,8 +99,34 @@ internal sealed class Attributes(
     {
         _requests.Expire(all: access is not (AttributeAccess.Current or AttributeAccess.Joining));
         var isNews = !ReferenceEquals(table, _status.Table) || !ReferenceEquals(unseen.Names, _status.UnseenCopies);
-        if (Entry is null || access != _status.Access || isNews || _requests.HasAnswers)
-            step.Effects.Add(_status = new(access, table, _requests.TakeAnswers()) { UnseenCopies = unseen.Names });
+        var troubles = roles.Troubles();
+        var areAllUpgraded = AreAllUpgraded(table);
+        var hasChanged = access != _status.Access || areAllUpgraded != _status.AreAllUpgraded || !troubles.SequenceEqual(_status.Troubles);
+        if (Entry is not null && !hasChanged && !isNews && !_requests.HasAnswers)
+            return;
+        _status = new(access, table, _requests.TakeAnswers())
+        {
+            UnseenCopies = unseen.Names,
+            Troubles = troubles,
+            AreAllUpgraded = areAllUpgraded,
+        };
+        step.Effects.Add(_status);
+    }
+
+    /// <summary>A node that has neither been heard nor left an attribute has yet to join, so a new cluster does not wait for it.</summary>
+    private bool AreAllUpgraded(AttributeTable table)
+    {
+        foreach (var other in cluster.Nodes.Without(cluster.Self))
+        {
+            var name = cluster.Name(other);
+            var isUpgraded = peers[other].Last is { } last
+                ? last.Attributes is { KnowsCommitDefault: true }
+                : !table.Values.Any(value => value.Key.Node == name && value.Key.IsInternal);
+            if (!isUpgraded)
+                return false;
+        }
+
+        return true;
     }
 
     /// <summary>Until then a node outside the view may hold a lease, and answer reads from its own table.</summary>

@@ -51,6 +51,11 @@ internal static class AdditionsCodec
         if (packet.LongestStop > TimeSpan.Zero)
             writer.Duration(packet.LongestStop);
         writer.Wrap(HeartbeatAdditions.LongestStop, start);
+
+        start = writer.Written;
+        if (packet.Attributes is { KnowsCommitDefault: true })
+            writer.Byte(1);
+        writer.Wrap(HeartbeatAdditions.CommitDefault, start);
     }
 
     /// <summary>Reads to the end of the packet.</summary>
@@ -82,6 +87,7 @@ internal static class AdditionsCodec
     {
         HeartbeatAdditions.LongestGrant => read.LongestGrant == TimeSpan.Zero,
         HeartbeatAdditions.LongestStop => read.LongestStop == TimeSpan.Zero,
+        HeartbeatAdditions.CommitDefault => read.Attributes is not { KnowsCommitDefault: true },
         HeartbeatAdditions.Boot => read.Boot == 0,
         HeartbeatAdditions.Release => !read.LeaseReleased && !read.AcceptsRelease,
         _ => false,
@@ -113,6 +119,10 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.Attributes: read.Attributes = AttributeCodec.Read(ref reader); break;
             case HeartbeatAdditions.Links: GroupDetailsCodec.ReadLinks(ref reader, groups, end); break;
             case HeartbeatAdditions.LongestStop: read.LongestStop = reader.Duration(); break;
+            case HeartbeatAdditions.CommitDefault:
+                if (reader.Byte() == 1 && read.Attributes is { } attributes)
+                    read.Attributes = attributes with { KnowsCommitDefault = true };
+                break;
             default: reader.Take(end - reader.Position); break;
         }
     }
@@ -145,4 +155,5 @@ internal static class HeartbeatAdditions
     public const byte Attributes = 18;
     public const byte Links = 19;
     public const byte LongestStop = 20;
+    public const byte CommitDefault = 24;
 }

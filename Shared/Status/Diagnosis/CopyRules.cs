@@ -55,7 +55,17 @@ internal static class CopyRules
             var clone = primary.Resource;
             var waiting = copies.Where(one => one.Copy.Resource == clone && one.Copy.NeededStandbys > 0);
             var synchronous = Finding.Names(waiting.Select(one => one.Node));
-            if (synchronous.Length == 0 || GroupOf(view, clone) is not { } group)
+            if (GroupOf(view, clone) is not { } group)
+                continue;
+            if (primary.CommitAlone == false)
+            {
+                yield return new(ProblemCode.NotSynchronous, ProblemSeverity.Warning, SubjectKind.Group, group.Name,
+                    $"{clone} on {node} commits without a standby, because ALTER SYSTEM fails there. A failover can lose rows.",
+                    ProblemRemedies.AllowAlterSystem($"/groups/{group.Name}/resources/{clone}/commitAlone"))
+                { Item = clone, Nodes = [node] };
+            }
+
+            if (synchronous.Length == 0 || primary.CommitAlone is not null)
                 continue;
             yield return new(ProblemCode.NotSynchronous, ProblemSeverity.Warning, SubjectKind.Group, group.Name,
                 $"{clone} on {node} commits without a standby, although it is set to be synchronous on {synchronous}. "
@@ -133,6 +143,8 @@ internal static class CopyRules
         if (KeyedText.Of(warning) is { } message && Contains(message, "database.rebuilding"))
             return ProblemRemedies.Wait;
         var clone = WarningDescriptors.Of(warning).ItemOf(warning) ?? "";
+        if (HasLostWrites(warning))
+            return ProblemRemedies.SaveLostRows(clone);
         if (Choices(view, clone).FirstOrDefault() is { } choice)
             return choice;
         var hasPrimary = view.Reports.SelectMany(report => report.Copies ?? []).Any(copy => copy.Resource == clone && copy.Primary);
@@ -141,6 +153,9 @@ internal static class CopyRules
         return $"A rebuild needs a primary, and {clone} has none. Start the other copies, and wait for their comparison. "
             + $"If no node has the data, restore a backup on one.";
     }
+
+    /// <summary>The warning is about a former primary that has acknowledged writes which its successor lacks.</summary>
+    public static bool HasLostWrites(string warning) => KeyedText.Of(warning) is { } message && Contains(message, "database.lost-writes");
 
     private static bool Contains(KeyedMessage message, string key) =>
         message.Key == key || (message.Args ?? []).Any(argument => Contains(argument, key));

@@ -32,7 +32,7 @@ internal static class LastCopyRules
             { Nodes = [node], Suspects = CopyRules.MissingStandbys(view, clone.Name) };
         }
 
-        var isUndecided = clone is { Type: "pgsqlms", CommitAlone: null };
+        var isUndecided = clone is { Type: "pgsqlms", CommitAlone: null } && !Commits.MayCommitAlone(view, clone.Name);
         if (!isUndecided || primary.NeededStandbys != copies.Count(one => one.Copy.Replicating == true))
             return null;
         var needed = Finding.Names(copies.Where(one => one.Copy.Primary || one.Copy.Replicating == true).Select(one => one.Node));

@@ -16,7 +16,8 @@ internal static class WarningRules
         let descriptor = WarningDescriptors.Of(alike.Key.Code)
         let warning = alike.Take(MostDetails)
             .Aggregate((all, next) => Sentence.Text($"{KeyedText.OrLegacy(all)}; {NodeWarning.DetailOf(next)}"))
-        select new Finding(descriptor.Code, Severity(descriptor, report), SubjectKind.Node, report.Node,
+        let severity = CopyRules.HasLostWrites(warning) ? ProblemSeverity.Critical : Severity(descriptor, report)
+        select new Finding(descriptor.Code, severity, SubjectKind.Node, report.Node,
             Message(report.Node, warning), Remedy(view, warning))
         {
             Item = alike.Key.Item,

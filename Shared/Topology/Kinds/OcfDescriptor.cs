@@ -18,7 +18,8 @@ internal sealed class OcfDescriptor : ResourceDescriptor<OcfResource>
             "How long a coordinated copy may take for a notification. 0 sends none. Default: monitorTimeoutMs.",
         ["OcfResource.commitAlone"] =
             "For a coordinated pgsqlms clone: the agent sets synchronous_standby_names, and lets the primary commit without a standby once "
-            + "a majority has recorded that no other copy may be promoted. By default, commits wait for a standby.",
+            + "a majority has recorded that no other copy may be promoted. False leaves that setting to you. Omitting the field later "
+            + "keeps its value. Default: true, unless the primary already has a synchronous_standby_names of its own.",
     };
 
     protected override ResourceTraits Traits(OcfResource ocf) =>

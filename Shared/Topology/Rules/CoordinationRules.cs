@@ -13,7 +13,8 @@ internal static class CoordinationRules
         if (ocf.NotifyTimeoutMs is { } timeout && (ocf.Coordinated != true || timeout is < 0 or > LongestNotifyMs))
             findings.Error(at + "/notifyTimeoutMs", "notify-timeout",
                 $"notifyTimeoutMs needs coordinated: true, and a value from 0 to {LongestNotifyMs}.");
-        CheckCommits(ocf, topology, at + "/commitAlone", findings);
+        if (ocf.CommitAlone is not null && ocf is not { Coordinated: true, Type: "pgsqlms" })
+            findings.Error(at + "/commitAlone", "commit-alone", $"commitAlone needs a clone of the type pgsqlms with coordinated: true.");
         if (ocf.Coordinated != true)
             return;
         at += "/coordinated";
@@ -29,23 +30,5 @@ internal static class CoordinationRules
         if (copies > MostCopies)
             findings.Error(at, "coordinated-too-many",
                 $"A cluster can have {MostCopies} coordinated copies, not {copies}. Limit the clones to fewer nodes with preferredOnly.");
-    }
-
-    private static void CheckCommits(OcfResource ocf, ClusterTopology topology, string at, Findings findings)
-    {
-        var isPostgres = ocf is { Coordinated: true, Type: "pgsqlms" };
-        if (ocf.CommitAlone is not null && !isPostgres)
-            findings.Error(at, "commit-alone", $"commitAlone needs a clone of the type pgsqlms with coordinated: true.");
-        if (isPostgres && ocf.CommitAlone is null && CountCopies(ocf, topology) == 2)
-            findings.Warning(at, "commits-need-both",
-                $"{ocf.Name} has two copies, so with synchronous replication it commits nothing after either of them fails. "
-                + $"Set commitAlone: true, or false to accept that.");
-    }
-
-    private static int CountCopies(OcfResource ocf, ClusterTopology topology)
-    {
-        var witness = topology.Quorum.Policy == QuorumPolicy.Witness ? topology.Quorum.Witness : null;
-        var clones = topology.Groups.Where(group => group.Resources.Contains(ocf));
-        return topology.Nodes.Count(node => node.Name != witness && clones.Any(group => GroupRules.Allowed(group, node.Name)));
     }
 }

@@ -37,6 +37,43 @@ public sealed class CopyJudgementTests
         Assert.Equal(isHeld, hold.NeedsRebuild);
     }
 
+    [Theory]
+    [InlineData(OnFirstTimeline, false)]
+    [InlineData("db2 2 shop s-p- 0 0 2/64 1/64", true)]
+    public void A_primary_whose_history_another_has_left_is_stray_and_keeps_no_record(string record, bool isStray)
+    {
+        var tracker = new CopyTracker("db1");
+
+        var writes = tracker.Take(View(record), new("shop", new("1", 500)) { IsPrimary = true }, holdsRole: true, new(0));
+
+        Assert.Equal(isStray, tracker.IsStray);
+        Assert.Equal(isStray, writes.Count == 0);
+    }
+
+    [Theory]
+    [InlineData("db2 2 shop s-p- 0 0 2/64 1/64", Divergence.Overrun)]
+    [InlineData("db2 2 shop s-p- 0 0 2/50 1/50", Divergence.LostWrites)]
+    public void A_former_primary_knows_whether_its_successor_began_below_its_floor(string successor, Divergence expected)
+    {
+        var hold = new CopyHold("db1");
+        hold.Follow(View(OnFirstTimeline).Record);
+        hold.Follow(View(successor).Record);
+
+        hold.Examine(Files, View(successor), new("shop", new("1", 500)));
+
+        Assert.Equal(expected, hold.Unnoted);
+        var afterRestart = new CopyHold("db1");
+        afterRestart.Examine(Files with { Divergence = expected }, View(successor), new("shop", new("1", 500)));
+        Assert.Equal(expected == Divergence.LostWrites, afterRestart.Reason!.ToString()!.Contains("acknowledged rows"));
+    }
+
+    [Theory]
+    [InlineData("db1 2 shop s-p-a100 0 0 1/ffffffffffffffff", "db2", true)]
+    [InlineData("db1 2 shop s-p-a100 0 0 1/ffffffffffffffff", "db1", false)]
+    [InlineData(OnFirstTimeline, "db2", false)]
+    public void A_standby_of_a_lone_primary_is_known_to_be_stale(string record, string node, bool isStale) =>
+        Assert.Equal(isStale, View(record).IsKnownStale(node));
+
     /// <summary>"2 1 100 - 0" is a comparable copy as 0.5.0 publishes it, and "6 - 0 - 0" one that needs a rebuild.</summary>
     [Theory]
     [InlineData(ComparisonResult.Unrelated, "2 1 100 - 0 shop", "2 1 100 - 0 empty")]

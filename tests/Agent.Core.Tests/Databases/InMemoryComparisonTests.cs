@@ -43,4 +43,35 @@ public sealed class InMemoryComparisonTests
 
         Assert.Equal(expected, string.Join(' ', nodes.Prepend(result.ToString())));
     }
+
+    [Theory]
+    [InlineData("empty empty keys", "Unchosen db3")]
+    [InlineData("keys keys keys", "Unchosen db1 db2 db3")]
+    [InlineData("keys absent absent", "Unchosen db1")]
+    [InlineData("empty empty absent", "Missing db3")]
+    [InlineData("empty empty loading", "Missing db3")]
+    [InlineData("empty empty empty", "Unavailable")]
+    public void The_first_promotion_needs_an_operator_unless_every_copy_is_known_to_be_empty(string servers, string expected)
+    {
+        var table = new AttributeTable([.. Nodes.Select(node => new AttributeMember(node, 1, 1, 1, 0, Refused: false))], []);
+        foreach (var (node, server) in Nodes.Zip(servers.Split(' ')).Where(copy => copy.Second != "absent"))
+        {
+            var tracker = new CopyTracker(node);
+            var reading = new CopyReading("redis", new("new-" + node, 0))
+            {
+                IsInMemory = true,
+                IsEmpty = server != "keys",
+                IsRecovering = server == "loading",
+            };
+            tracker.Take(new(table, "db", Nodes), reading, holdsRole: false, new(0));
+            table = table.With(new CopyState(CopyRole.Secondary) { Facts = tracker.Facts.ToText() }.ToValue("db", node));
+        }
+
+        var copies = new CopyComparison(table, "db", Nodes);
+        var (result, nodes) = copies.Compare(round: null, isLate: true);
+
+        Assert.Equal(expected, string.Join(' ', nodes.Prepend(result.ToString())));
+        var rating = CopyRatings.Of(copies, "db1", CopyPhase.Comparable, score: 1, round: null, isLate: true);
+        Assert.Equal(result == ComparisonResult.Unavailable, rating.Veto is null);
+    }
 }

@@ -19,6 +19,8 @@ internal static class PromotionFaults
             "if (own.AppliesSettings &&", "if ((FAULT || own.AppliesSettings) &&"),
         new("The mark ends before a standby has the lone writes", "Databases/CommitPolicy.cs",
             "&& _standbys.Applied >= _endOfLoneWrites)", "&& (FAULT || _standbys.Applied >= _endOfLoneWrites))"),
+        new("A primary without its VIP begins to commit alone", "Promotion/CopyWatch.cs", "HasLostVip = ", "HasLostVip = !FAULT && "),
+        new("A primary without its VIP outranks its standbys", "Promotion/RoleControl.cs", "var yields = ", "var yields = !FAULT && "),
         new("A standby is promoted under the mark", "Databases/CopyComparison.cs", "if (record.IsAlone)", "if (!FAULT && record.IsAlone)"),
     ];
 }

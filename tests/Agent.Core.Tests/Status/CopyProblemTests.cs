@@ -39,6 +39,51 @@ public sealed class CopyProblemTests
     }
 
     [Fact]
+    public void A_primary_that_refuses_to_become_synchronous_is_not_healthy()
+    {
+        var primary = Primary with { NeededStandbys = null, Asynchronous = true, CommitAlone = false };
+        var view = View((primary, null), (Replicating, null), (Replicating, null));
+
+        Assert.Equal(ProblemCode.NotSynchronous, view.Verdict.Data.GetValueOrDefault("reason"));
+        Assert.Contains("resources/db/commitAlone=false", RemedyOf(view, ProblemCode.NotSynchronous), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(null, true)]
+    public void Without_its_standbys_a_primary_stops_committing_unless_the_default_lets_it_go_on(bool? commitAlone, bool stops)
+    {
+        var view = View((Primary with { CommitAlone = commitAlone }, null), (Replicating, null), (Behind, null));
+
+        Assert.Equal(stops, Commits.WouldStop(view, "db", node => node != "host2") is not null);
+    }
+
+    [Theory]
+    [InlineData(true, null, false)]
+    [InlineData(false, null, true)]
+    [InlineData(true, "cannot-commit db: read-only", true)]
+    public void Commits_return_only_with_enough_standbys_and_no_refusal(bool replicates, string? warning, bool hasObstacle)
+    {
+        var view = View((Primary, warning), (replicates ? Replicating : Behind, null), (Behind, null));
+
+        Assert.Equal(hasObstacle, Commits.Obstacle(view) is not null);
+    }
+
+    [Fact]
+    public void Acknowledged_rows_on_two_copies_are_critical()
+    {
+        var successor = "host1";
+        Sentence reason = $"it may have acknowledged rows that {successor} lacks, and {successor} may have others";
+        var clone = "db";
+        var warning = NodeWarning.Of(NodeWarning.CopyNeedsRebuild, $"{clone}: {reason}");
+        var view = View((Primary, null), (Replicating, null), (null, warning));
+
+        var problem = Assert.Single(view.Problems, one => one.Code == NodeWarning.CopyNeedsRebuild);
+        Assert.Equal(ProblemSeverity.Critical, problem.Severity);
+        Assert.Contains("copy the missing rows", problem.Remedy.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_lone_primary_is_a_warning_that_follows_from_its_standbys()
     {
         var view = View((Primary with { NeededStandbys = null, Alone = true }, null), (Behind, "copy-behind db: slow"), (Behind, null));

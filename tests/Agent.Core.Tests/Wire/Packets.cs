@@ -240,7 +240,10 @@ internal static class Packets
     {
         var value = new AttributeValue(new((AttributeScope)(bits % 5), Bit(0) ? "" : "节点", "name"), new('é', (int)(number % 200)), Bit(1));
         var table = new AttributeTable([new("absent", (uint)bits, number, bits, number, Bit(2))], [value, value with { Value = "" }]);
-        return new(new(number, bits, Bit(3) ? table : null), Bit(4), Bit(5), Bit(6) ? new(number, value with { Value = null }) : null);
+        return new(new(number, bits, Bit(3) ? table : null), Bit(4), Bit(5), Bit(6) ? new(number, value with { Value = null }) : null)
+        {
+            KnowsCommitDefault = Bit(7),
+        };
 
         bool Bit(int place) => ((bits >> place) & 1) != 0;
     }

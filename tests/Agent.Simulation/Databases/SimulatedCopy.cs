@@ -98,9 +98,9 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
     public void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done) =>
         Find(order.Group, order.Resources, runs => done(runs ? order.Resources : []));
 
-    /// <summary>A group has one program here.</summary>
+    /// <summary>The clone or role is the first program of its group, and stands for the others.</summary>
     public void Find(string group, IReadOnlyList<Resource> resources, Action<bool> done) =>
-        Post(group, done, async () => resources is [] || await Ask(resources.Single()) is { Condition: ResourceCondition.Running });
+        Post(group, done, async () => resources is [] || await Ask(resources[0]) is { Condition: ResourceCondition.Running });
 
     public void Monitor(string group, Resource resource, Action<GroupFailure> failed)
     {

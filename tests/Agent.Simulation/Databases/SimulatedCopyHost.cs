@@ -21,7 +21,9 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs);
 
-    public TimeSpan? Patience => Clone.CommitAlone == true ? TimeSpan.FromMilliseconds(cluster.Topology.Timing.DeadtimeMs) : null;
+    public bool? CommitAlone => Clone.CommitAlone;
+
+    public TimeSpan Deadtime => TimeSpan.FromMilliseconds(cluster.Topology.Timing.DeadtimeMs);
 
     public IDatabase? Database => Clone.Coordinated == true ? this : null;
 
@@ -75,7 +77,7 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) => Answer(() =>
     {
-        if (server is not { Runs: true, HasNoFreeConnection: false })
+        if (server is not { Runs: true, HasNoFreeConnection: false, RefusesSettings: false })
             return false;
         var step = nodes.Count == 0 ? "clears its setting" : "restores its setting";
         cluster.Trace.Write(server.Machine.Name, $"DATABASE {step}");

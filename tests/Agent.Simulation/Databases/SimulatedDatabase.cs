@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation.Databases;
@@ -37,6 +38,9 @@ internal sealed class SimulatedDatabase
     /// <value>Those that are connected to the primary.</value>
     public IEnumerable<SimulatedServer> Standbys => Primary is { } primary && primary.Machine.Serves(_vip) ? InReachOf(primary) : [];
 
+    /// <value>True: commits wait for no standby, so a failover may lose the rows that the standbys have not received.</value>
+    public bool MayLoseRows { get; set; }
+
     public int Acknowledged { get; private set; }
 
     public static SimulatedDatabase? In(Cluster cluster)
@@ -47,13 +51,22 @@ internal sealed class SimulatedDatabase
 
     public void Write(SimulatedServer primary) => primary.Log.Add(++_rows);
 
-    /// <summary>A primary that shuts down sends the rest of its log.</summary>
-    public void Flush() => InReachOf(Primary!).ToList().ForEach(standby => standby.Follow(Primary!));
+    /// <summary>A primary that shuts down writes a last checkpoint, and sends the rest of its log to those that its VIP reaches.</summary>
+    public void Flush()
+    {
+        if (Clone.Coordinated != true)
+            return;
+        Write(Primary!);
+        foreach (var standby in Standbys.ToList())
+            standby.Follow(Primary!);
+    }
 
     public void CheckPromotion(SimulatedServer server)
     {
         if (Primary is { } other)
             throw new InvariantException($"{Clone.Name} is primary on {other.Machine.Name} and on {server.Machine.Name} (invariant 1)");
+        if (MayLoseRows)
+            _acknowledged.RemoveAll(row => !server.Log.Contains(row));
         if (!server.Has(_acknowledged))
             throw new InvariantException(
                 $"{server.Machine.Name} is promoted without {_acknowledged.Except(server.Log).Count()} acknowledged rows");
@@ -85,7 +98,7 @@ internal sealed class SimulatedDatabase
 
     private IEnumerable<SimulatedServer> InReachOf(SimulatedServer primary) => Servers.Where(one =>
         one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false } && !primary.IsCutOff && one.Identifier == primary.Identifier
-        && _cluster.Network.Open(one.Machine.Index, primary.Machine.Index)
+        && one.Machine.Link == LinkState.Up && _cluster.Network.Open(one.Machine.Index, primary.Machine.Index)
         && _cluster.Network.Open(primary.Machine.Index, one.Machine.Index));
 
     private void Tick()

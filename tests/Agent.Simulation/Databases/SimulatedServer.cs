@@ -35,6 +35,9 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public bool DiesInPromotion { get; set; }
 
+    /// <value>ALTER SYSTEM is not allowed.</value>
+    public bool RefusesSettings { get; set; }
+
     /// <value>Somebody has promoted the running standby. Only the server itself says so, and it gets no writes.</value>
     public bool IsStray { get; set; }
 
@@ -143,6 +146,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
         HasNoFreeConnection = false;
         HasLowLimit = false;
         DiesInPromotion = false;
+        RefusesSettings = false;
         HasHungArchiver = false;
     }
 

@@ -9,6 +9,8 @@ internal sealed class DatabaseDraw
 {
     private const string Restored = "expect the remedies restore every copy within 5 min";
 
+    private static readonly (string Fault, string? End) Unplugged = ("the link goes down on NODE", "the link is back on NODE");
+
     private readonly Prng _random;
     private readonly string[] _nodes;
     private readonly bool _isCoordinated;
@@ -59,7 +61,7 @@ internal sealed class DatabaseDraw
     {
         for (var faults = 3 + _random.Below(20); faults > 0; faults--)
         {
-            var (fault, end) = DrawFault();
+            var (fault, end) = _isCoordinated && _random.OneIn(10) ? Unplugged : DrawFault();
             var node = _random.Pick(_nodes);
             var hitsPrimary = _random.OneIn(3);
             foreach (var part in fault.Split("; "))
@@ -114,11 +116,12 @@ internal sealed class DatabaseDraw
             return;
         }
 
-        var (fault, seconds) = _random.Below(_isCoordinated ? 4 : 2) switch
+        var (fault, seconds) = _random.Below(_isCoordinated ? 5 : 2) switch
         {
             0 => ("power off NODE", 15),
             1 or 2 => ("the database crashes on NODE", 30),
-            _ => ("the database disk of NODE fills up", 30),
+            3 => ("the database disk of NODE fills up", 30),
+            _ => (Unplugged.Fault, 15),
         };
         if (_isCoordinated && _random.OneIn(2))
             Say($"where the primary is: the database of NODE needs {1 + _random.Below(20)} s to start");

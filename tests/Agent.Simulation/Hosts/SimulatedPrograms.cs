@@ -82,7 +82,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
                 Times.Stopped(group, resource.Name, _machine.Now - began);
             Scored(resource);
             done(Refusal(error));
-        }, Unconfirmed(resource) + (BehaviourOf(resource)?.Stop ?? default));
+        }, Unconfirmed(resource) + (BehaviourOf(resource)?.Stop ?? SlowStopOf(resource)));
     }
 
     public void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done) =>
@@ -145,6 +145,9 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     internal static Sentence? Refusal(string? error) => error is null ? null : Sentence.Verbatim(error);
 
     private ProgramBehaviour? BehaviourOf(Resource resource) => _cluster.Troubles.Behaviour?.Invoke(resource);
+
+    private TimeSpan SlowStopOf(Resource resource) =>
+        _machine.Kernel.Services.Contains(resource.Identity) ? _cluster.Troubles.SlowStops.GetValueOrDefault(resource.Name) : default;
 
     private bool StartsEmpty(Resource resource) => !_machine.Kernel.Services.Contains(resource.Identity)
         && (_cluster.Troubles.EmptyStarts.Contains((_machine.Name, resource.Name)) || BehaviourOf(resource) is { NeverRuns: true });

@@ -40,7 +40,7 @@ internal sealed class SimulatedStart(Cluster cluster, Machine machine, Action<Le
 
     public void Clear(string group, Resource resource, Action<string?> done)
     {
-        if (machine.Copy is { } copy)
+        if (machine.Copy is { } copy && resource is OcfResource or PrimaryResource)
         {
             copy.Stop(group, resource, refusal => Run(() => done(refusal?.ToString())));
             return;

@@ -143,6 +143,7 @@ internal static class Actions
         known.Add("{resource} is started by hand on {nodes...}", (s, a) => Each(a[1], node => s.Cluster[node].StartByHand(a[0])));
         known.Add("{resource} starts without running on {node}", (s, a) => s.Cluster.Troubles.EmptyStarts.Add((a[1], a[0])));
         known.Add("{resource} runs when it starts on {node}", (s, a) => s.Cluster.Troubles.EmptyStarts.Remove((a[1], a[0])));
+        known.Add("a stop of {resource} takes {time...}", (s, a) => s.Cluster.Troubles.SlowStops[a[0]] = Words.Time(a[1]));
         known.Add("a start of {resource} takes {time...}", (s, a) => s.Cluster.Troubles.SlowStarts[a[0]] = Words.Time(a[1]));
         known.Add("probes on {node} take {time...}", (s, a) => s.Cluster.Troubles.Probes[a[0]] = Words.Time(a[1]));
         known.Add("{clone} scores {number} on {node}", (s, a) => s.Cluster[a[2]].SetScore(a[0], Words.Number(a[1])));

@@ -39,6 +39,9 @@ internal static class DatabaseSentences
         known.Add("the faults of the database end", (s, _) => s.Cluster.Database!.Repair());
         known.Add("take a snapshot of the database on {node}", (s, a) => On(s, a[0]).TakeSnapshot());
         known.Add("restore the database on {node}", (s, a) => On(s, a[0]).RestoreSnapshot());
+        known.Add("the database is asynchronous", (s, _) => s.Cluster.Database!.Servers.ForEach(server => server.Setting.Change(isOn: false)));
+        known.Add("a failover may lose rows", (s, _) => s.Cluster.Database!.MayLoseRows = true);
+        known.Add("ALTER SYSTEM fails on {nodes...}", (s, a) => OnEach(s, a[0], server => server.RefusesSettings = true));
         known.Add("an operator follows the remedies", (s, _) => FollowRemedies(s));
     }
 
@@ -55,6 +58,8 @@ internal static class DatabaseSentences
         known.Add("the database of {node} ends within {time...}", (s, a) => Await(s, a[1], () => !On(s, a[0]).Runs, () => { }));
         known.Add("the database of {node} is alone", (s, a) =>
             Await(s, "10 s", () => On(s, a[0]).Machine.Copy!.Core.Status.Report?.Alone == true, () => { }));
+        known.Add("the database of {node} waits for a standby", (s, a) => Await(s, "90 s", () => IsSynchronous(On(s, a[0])), () => { }));
+        known.Add("the database of {node} stays asynchronous for {time...}", (s, a) => StaysAsynchronous(s, On(s, a[0]), Words.Time(a[1])));
         known.Add("the remedies restore every copy within {time...}", (s, a) =>
         {
             var good = 0;
@@ -80,6 +85,18 @@ internal static class DatabaseSentences
             if (!isAccepted && stage.Cluster.Database!.Primary is null)
                 Accept(stage, machine);
         });
+    }
+
+    private static bool IsSynchronous(SimulatedServer server) =>
+        server.Machine.Copy!.Core.Status.Report is { Primary: true, NeededStandbys: 1, Alone: null };
+
+    private static void StaysAsynchronous(Stage stage, SimulatedServer server, TimeSpan time)
+    {
+        for (var until = stage.Cluster.Elapsed + time; stage.Cluster.Elapsed < until; stage.Run(TimeSpan.FromMilliseconds(500)))
+        {
+            if (server.Machine.Copy!.Core.Status.Report is not { Asynchronous: true })
+                throw new InvariantException($"the database of {server.Machine.Name} is no longer an asynchronous primary");
+        }
     }
 
     private static bool IsWell(Stage stage, Machine machine) =>

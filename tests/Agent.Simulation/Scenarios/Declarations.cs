@@ -127,6 +127,7 @@ internal sealed class Declarations
         known.Add("{group} is disabled", (d, a) => d.Group(a[0], group => group with { Disabled = true }));
         known.Add("{group} is enabled", (d, a) => d.Group(a[0], group => group with { Disabled = false }));
         known.Add("when {resource} fails: {action}", (d, a) => d.Each(a[0], resource => resource with { OnFail = Enum.Parse<FailureAction>(a[1], ignoreCase: true) }));
+        known.Add("{resource} never commits alone", (d, a) => d.Each(a[0], clone => (OcfResource)clone with { CommitAlone = false }));
         known.Add("{resource} may commit alone", (d, a) => d.Each(a[0], clone => (OcfResource)clone with { CommitAlone = true }));
         known.Add("{resource} tolerates two copies", (d, a) => d.Each(a[0], resource => resource with { Exclusive = false }));
         AddPolicies(known);

@@ -170,7 +170,7 @@ public sealed class ReportedFaultTests
             "ServedEvidence: Neighbour Ping Traffic Port HealthPath Check", "TestFailure: Unreachable Refused NoAnswer Error",
         ]),
         ("A standby's result is compared with the owner's. NeglectedStandbyTests shows that.", ["NodeReport: PortTests"]),
-        ("It is compared with the other copies. CopyProblemTests shows that.", ["CopyReport: Asynchronous Alone"]),
+        ("It is compared with the other copies. CopyProblemTests shows that.", ["CopyReport: Asynchronous Alone CommitAlone"]),
         ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted", "CopyReport: Replicating NeededStandbys"]),
         ("The node has lost its lease, which is the fault. PauseTests shows how a hold is told.", ["GroupReport: HoldRemainingMs"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),

@@ -8,7 +8,6 @@ public sealed class CoordinationRuleTests
     [InlineData("postgresql-paf", "coordinated: true", "", "agent-unsupported")]
     [InlineData("postgresql-paf", "promotable: true", "", "coordinated-not-promotable")]
     [InlineData("postgresql-paf", "witness: db3 }", "witness: db3, noQuorum: freeze }", "coordinated-without-majority")]
-    [InlineData("postgresql-paf", "commitAlone: true", "", "commits-need-both")]
     [InlineData("postgresql-paf", "type: pgsqlms", "type: redis", "commit-alone")]
     [InlineData("galera", "notifyTimeoutMs: 0", "notifyTimeoutMs: -1", "notify-timeout")]
     [InlineData("galera", "coordinated: true", "", "primary-not-exclusive")]

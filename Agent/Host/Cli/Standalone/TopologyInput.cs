@@ -83,7 +83,7 @@ internal static class TopologyInput
     {
         if (stored is not null && stored.Name != draft.Name)
             throw new AgentException($"The topology is named {draft.Name}, but this cluster is {stored.Name}.", ExitCodes.ConfigErrors);
-        var (meant, missing) = TopologySecrets.Restore(draft, stored);
+        var (meant, missing) = StoredValues.Restore(draft, stored);
         var problems = missing.Count > 0 ? missing : TopologyRules.CheckChange(meant, stored);
         if (TopologyRules.Forbid(problems))
             throw Invalid("The topology", problems.Where(problem => problem.Severity == "error"), file);

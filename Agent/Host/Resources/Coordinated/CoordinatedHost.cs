@@ -45,8 +45,9 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
 
     public TimeSpan DeclaredStopTimeout => TimeSpan.FromMilliseconds(Declared.StopTimeoutMs);
 
-    public TimeSpan? Patience =>
-        Declared.CommitAlone == true && around.Topology() is { } topology ? TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs) : null;
+    public bool? CommitAlone => Declared.CommitAlone;
+
+    public TimeSpan Deadtime => TimeSpan.FromMilliseconds((around.Topology()?.Timing ?? new()).DeadtimeMs);
 
     private OcfResource Declared => around.Topology()?.Groups.SelectMany(group => group.Resources).OfType<OcfResource>()
         .FirstOrDefault(declared => declared.Name == Clone.Name) ?? Clone;

@@ -25,6 +25,7 @@ internal sealed class PostgresFiles(string directory)
     public Divergence Divergence => PromotableCopies.Read(DivergenceNote) switch
     {
         nameof(Divergence.Overrun) => Divergence.Overrun,
+        nameof(Divergence.LostWrites) => Divergence.LostWrites,
         _ when File.Exists(DivergenceNote) => Divergence.OtherHistory,
         _ => Divergence.None,
     };

@@ -16,7 +16,9 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
 
     public IReadOnlyList<string> Nodes => [around.Node];
 
-    public TimeSpan? Patience => null;
+    public bool? CommitAlone => false;
+
+    public TimeSpan Deadtime => TimeSpan.Zero;
 
     public IDatabase? Database => null;
 
