@@ -3,7 +3,7 @@ import time
 
 import stories
 from administrator import Administrator
-from faults import blocked_replication, partition, power_loss, standby
+from faults import blocked_heartbeats, blocked_replication, partition, power_loss, standby
 from mistakes import sql, stray_promotion
 from page import Failure
 from servers import NODES
@@ -61,11 +61,43 @@ def last_node_recovers(admin: Administrator, primary: str, other: str) -> None:
     with power_loss(admin, NODES[-1]):
         admin.sees(rf"The service stops if any of {', '.join(admin.copies)} is lost")
         with power_loss(admin, primary):
-            admin.until("recover succeeds", lambda: admin.run(other, "clusterportal-agent recover --yes").returncode == 0)
-            admin.await_writes()
+            recover(admin, other)
+            admin.until("commits have returned with the command", admin.writes(1), 5)
+    admin.sees("3 of 3 votes")
+
+
+def recover(admin: Administrator, node: str) -> str:
+    def succeeds() -> str:
+        result = admin.run(node, "clusterportal-agent recover --yes")
+        return result.stdout if result.returncode == 0 else ""
+
+    return admin.until("recover succeeds", succeeds)
+
+
+def recovery_would_lose_rows(admin: Administrator, primary: str, other: str) -> None:
+    def answers(node: str, words: str) -> bool:
+        return words in admin.run(node, "clusterportal-agent recover").stdout
+
+    with blocked_replication(admin, other):
+        admin.sees(rf"Only {primary} has the current data")
+        with power_loss(admin, NODES[-1]), power_loss(admin, primary):
+            admin.until("recover calls the copy stale", lambda: answers(other, f"stale: {primary} went on committing"), 60)
+    admin.recover()
+    with power_loss(admin, other), power_loss(admin, primary):
+        admin.until("recover refuses on the witness", lambda: answers(NODES[-1], "only votes"), 60)
+
+
+def recovery_fences_a_running_primary(admin: Administrator, primary: str, other: str) -> None:
+    """The witness is off, and the standby hears nothing of the primary, but reaches its fence device."""
+    with power_loss(admin, NODES[-1]), blocked_heartbeats(admin, other):
+        said = recover(admin, other)
+        if f"{primary} is off" not in said or admin.lab.host(primary).group.runs():
+            raise Failure(f"{primary} still runs after:\n{said}")
+        admin.await_writes()
+    admin.lab.host(primary).on()
     admin.sees("3 of 3 votes")
 
 
 STORIES = [standby_loses_power, replication_breaks, standby_leaves, lone_primary_leaves, setting_is_cleared_by_hand,
-           held_standby_is_promoted_by_hand, stories.primary_loses_power, stories.primary_crashes, stories.primary_hangs,
-           stories.disk_fills_up, last_node_recovers]
+           held_standby_is_promoted_by_hand, stories.primary_loses_power, stories.primary_loses_its_cable, stories.primary_crashes,
+           stories.primary_hangs, stories.disk_fills_up, last_node_recovers, recovery_would_lose_rows, recovery_fences_a_running_primary]

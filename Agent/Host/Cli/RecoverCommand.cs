@@ -21,13 +21,19 @@ namespace ClusterPortal.Agent.Host.Cli;
 /// <summary><c>recover</c>: the remaining nodes go on after a loss of quorum. It changes no topology, so it needs no portal.</summary>
 internal sealed class RecoverCommand(string state)
 {
+    /// <summary>A new primary reports what its commits need only after its first reading, which can take a second.</summary>
+    private const int SteadyLooks = 4;
+
     /// <summary>Enough for initdead, a database's start and the comparison of its copies.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(2);
+
+    private static readonly TimeSpan LongestFencing = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     public static Command Build()
     {
         var directory = AgentCommandLine.StateDirOption();
-        var yes = new Option<bool>("--yes", "-y") { Description = "Confirm without a question that the lost nodes are switched off." };
+        var yes = new Option<bool>("--yes", "-y") { Description = "Ask no question. Lost nodes that cannot be fenced must be off." };
         var command = new Command(QuorumLoss.Verb, "After a lasting loss of quorum: go on with the nodes that this one hears.")
         {
             yes, directory,
@@ -48,17 +54,29 @@ internal sealed class RecoverCommand(string state)
             throw new AgentException("Nothing was changed. " + obstacle);
 
         Print(Consequences(view.Status.Topology, loss));
-        if (!isConfirmed && !(Terminal.IsInteractive && await Terminal.ConfirmAsync("Are they switched off?", cancel)))
-            throw new AgentException("Nothing was changed. When they are switched off, run this again and confirm, or give --yes.");
-        ControlClient.Ask(state, new(QuorumLoss.Verb) { Peers = loss.Lost });
+        Console.Out.Write(Ask(loss, RecoverySteps.FindStale));
+        if (!isConfirmed && !await AgreesAsync("Go on?", cancel))
+            throw new AgentException("Nothing was changed. To go on, run this again and confirm, or give --yes.");
+        var unfenced = SwitchOff(loss, cancel);
+        if (unfenced.Count > 0 && !isConfirmed && !await AgreesAsync($"Have you switched off {Names(unfenced)} yourself?", cancel))
+            throw new AgentException($"No vote was given up. Switch off {Names(unfenced)}, and run this again.");
+        Ask(loss, step: null);
         ControlClient.Ask(state, new(EventKind.OperatorAction) { Arguments = [QuorumLoss.Verb, Environment.UserName, Names(loss.Lost)] });
         return AwaitService(node, isOnlyNode: loss.Remaining.Count == 1);
     }
 
+    private static async Task<bool> AgreesAsync(string question, CancellationToken cancel) =>
+        Terminal.IsInteractive && await Terminal.ConfirmAsync(question, cancel);
+
     private static IEnumerable<string> Consequences(ClusterTopology topology, QuorumLoss loss)
     {
-        var lost = Names([.. loss.Lost, .. loss.HasRemovedVoters ? ["the voters that were removed from the topology"] : (string[])[]]);
-        yield return $"These must be switched off, or both sides will run the services (split-brain): {lost}.";
+        if (loss.WithFenceDevice.Count > 0)
+            yield return $"These will be switched off by their fence devices, and stay off: {Names(loss.WithFenceDevice)}.";
+        var others = loss.Lost.Except(loss.WithFenceDevice, StringComparer.Ordinal).ToList();
+        if (loss.HasRemovedVoters)
+            others.Add("the voters that were removed from the topology");
+        if (others.Count > 0)
+            yield return $"These must be switched off, or both sides will run the services (split-brain): {Names(others)}.";
         yield return $"Only the votes of {Names(loss.Remaining)} will count, until enough of the others have joined again.";
         var resources = topology.Groups.SelectMany(group => group.Resources);
         foreach (var clone in resources.Where(resource => resource is OcfResource { Promotable: true }))
@@ -93,13 +111,54 @@ internal sealed class RecoverCommand(string state)
     private static void Print(IEnumerable<string> lines) =>
         Console.Out.Write(string.Concat(lines.Select(line => Terminal.Safe(line) + "\n")));
 
+    private string? Ask(QuorumLoss loss, string? step) =>
+        ControlClient.Ask(state, new(QuorumLoss.Verb) { Peers = loss.Lost, Arguments = step is null ? null : [step] }).Text;
+
+    /// <returns>The nodes whose fence devices have failed, as they do when a machine has lost all power.</returns>
+    private List<string> SwitchOff(QuorumLoss loss, CancellationToken cancel)
+    {
+        var unfenced = new List<string>();
+        if (loss.WithFenceDevice.Count > 0)
+            Ask(loss, RecoverySteps.SwitchOff);
+        foreach (var node in loss.WithFenceDevice)
+        {
+            var outcome = AwaitFencing(node, cancel);
+            if (outcome == RecoverySteps.IsOff)
+            {
+                Print([$"{node} is off."]);
+                continue;
+            }
+
+            Print([$"{node} could not be switched off ({outcome}). It must be off, or both sides will run the services."]);
+            unfenced.Add(node);
+        }
+
+        return unfenced;
+    }
+
+    private string AwaitFencing(string node, CancellationToken cancel)
+    {
+        var outcome = "";
+        return Polling.Until(HasEnded, LongestFencing, Interval) ? outcome : "its fence device does not answer";
+
+        bool HasEnded()
+        {
+            cancel.ThrowIfCancellationRequested();
+            outcome = ControlClient.Ask(state, new(QuorumLoss.Verb) { Arguments = [RecoverySteps.Outcome, node] }).Text ?? "";
+            return outcome.Length > 0;
+        }
+    }
+
     private int AwaitService(string node, bool isOnlyNode)
     {
         var accepted = new HashSet<string>(StringComparer.Ordinal);
         var view = ActionWatch.Look(state, skipped: []).View;
-        var isServing = Polling.Until(Advance, LongestWait, TimeSpan.FromMilliseconds(500));
-        if (!isServing)
+        var goodLooks = 0;
+        Polling.Until(Advance, LongestWait, Interval);
+        if (!IsServing(view))
             throw new AgentException($"The votes are given up, but not every group runs. See status. {Wording.Sentence(view.Verdict)}");
+        if (Commits.Obstacle(view) is { } obstacle)
+            throw new AgentException($"The votes are given up, and every group runs, but no commit returns. {obstacle}");
         Print(["Quorum is recovered, and every group runs.", ProblemRemedies.ForgetBeforeReturn.ToString()]);
         return ExitCodes.Ok;
 
@@ -108,7 +167,10 @@ internal sealed class RecoverCommand(string state)
             view = ActionWatch.Look(state, skipped: []).View;
             if (isOnlyNode)
                 AcceptOnlyCopies(view.ReportOf(node)!, accepted);
-            return IsServing(view);
+            var isServing = IsServing(view);
+            goodLooks = isServing && Commits.Obstacle(view) is null ? goodLooks + 1 : 0;
+            var cannotCommit = view.Problems.Any(problem => problem.Code == NodeWarning.CannotCommit);
+            return goodLooks >= SteadyLooks || (isServing && isOnlyNode && cannotCommit);
         }
     }
 

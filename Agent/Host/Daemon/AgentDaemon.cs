@@ -171,7 +171,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
             new ControlRequests(host.Identity, host.IncarnationText, status, here, cluster, Director, cutOver, _handovers, Events),
             new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts,
                 _resources.Coordinated,
-            _inspection.SupportFiles, () => Memory.Redactor, _alerts, _health.Unserved,
+            _inspection.SupportFiles, () => Memory.Redactor, _alerts,
+            new RecoverySteps(status, here, relay, _resources.Coordinated, _resources.Fencing.Runner), _health.Unserved,
             new(host.State, Memory, _revisions, status, relay, followsFile: host.FileWarnings is not null),
             new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time), _rollouts, _peers.Clocks);
     }

@@ -105,20 +105,6 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
         return new ControlResponse(true, $"Confirmed that {target} is off. status shows the result.\n", Note: warning);
     }
 
-    /// <param name="confirmed">The nodes that the operator has declared off.</param>
-    public ControlResponse Recover(IReadOnlyList<string> confirmed)
-    {
-        if (status.Topology is not { } topology)
-            return new ControlResponse(false, Error: "This node has no topology yet.");
-        var loss = new QuorumLoss(topology, status.Report(), Survey().Reports);
-        if (loss.Obstacle() is { } obstacle)
-            return new ControlResponse(false, Error: "Nothing was changed. " + obstacle);
-        if (!loss.Lost.ToHashSet(StringComparer.Ordinal).SetEquals(confirmed))
-            return new ControlResponse(false, Error: "Nothing was changed, because a node has come or gone meanwhile. Run recover again.");
-        commands.GiveUp(loss.Lost);
-        return new ControlResponse(true);
-    }
-
     private string? HoldWarning(string? node, IReadOnlyList<NodeReport> reports)
     {
         if (node is null || status.Topology is not { } topology)

@@ -17,7 +17,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
     Replacement replacement, DraftChecker drafts, CoordinatedCopies copies, Func<IReadOnlyList<SupportFile>> supportFiles,
-    Func<Redactor> secrets, AlertHook alerts,
+    Func<Redactor> secrets, AlertHook alerts, RecoverySteps recovery,
     UnservedGroups unserved, MemberCommands members, ConnectionLister connections, RolloutDriver rollouts, PeerClocks clocks)
     : ICommandExecutor
 {
@@ -43,7 +43,7 @@ internal sealed class CommandTable(
         new("fence", Portal: AtOnce(here.Fence), Member: c => new(here.Fence(c))),
         new("confirm-fenced", Portal: AtOnce(here.ConfirmFenced), Socket: call => cluster.ConfirmFenced(call.Command),
             Member: c => new(here.ConfirmFenced(c))),
-        new(QuorumLoss.Verb, Socket: call => cluster.Recover(call.Request.Peers)),
+        new(QuorumLoss.Verb, Socket: call => recovery.Run(call.Request.Arguments, call.Request.Peers)),
         new("drill", Portal: AtOnce(here.Practise), Socket: call => control.Drill(call.Command)),
         new("run-check", Portal: here.RunCheckAsync, Member: c => new(secrets().Clean(here.RunCheckForMember(c)))),
         new("self-test", Portal: here.SelfTestAsync),

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
@@ -18,6 +19,8 @@ internal sealed class QuorumLoss(ClusterTopology topology, NodeReport own, IRead
     public IReadOnlyList<string> Lost =>
         [.. topology.Nodes.Select(node => node.Name).Concat(own.Membership.Removed ?? []).Except(Remaining, StringComparer.Ordinal)];
 
+    public IReadOnlyList<string> WithFenceDevice => [.. Lost.Where(node => FencePlan.Levels(topology, node).Count > 0)];
+
     /// <value>The rule in force counts votes of nodes that the topology no longer names.</value>
     public bool HasRemovedVoters => own.Membership.VotesTotal > topology.Nodes.Sum(node => node.Votes);
 
@@ -31,6 +34,9 @@ internal sealed class QuorumLoss(ClusterTopology topology, NodeReport own, IRead
     /// <summary>Null: the lost nodes may be given up.</summary>
     public string? Obstacle()
     {
+        // Its records would outrank those of the nodes that have the data, and it could start nothing itself.
+        if (topology.Groups.Count > 0 && !topology.Groups.Any(group => Planner.IsCandidate(topology, group, own.Node)))
+            return $"{own.Node} only votes, and can run no group. Bring another node back, or run recover on one that has the data.";
         if (own.UptimeMs < SilenceMs)
             return $"The agent of {own.Node} has not listened for the other nodes long enough. Try again in {SilenceMs / 1_000} s.";
         if (own.Membership.Votes >= own.Membership.VotesNeeded && !AwaitsRecords)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
@@ -74,6 +75,15 @@ internal sealed class CoordinatedCopies(CopySurroundings around, Func<IEnumerabl
 
     public ControlResponse Rebuild(string? clone, IReadOnlyList<string>? step) =>
         Repair(clone, repairs => repairs.Rebuild(step, process => Directory.Exists("/proc/" + process)));
+
+    /// <summary>By the last table that this node has, so it needs no quorum.</summary>
+    /// <param name="nodes">Those that remain. A clone is left out if one of them may have its current data.</param>
+    public IEnumerable<(string Clone, string LastPrimary)> StaleOn(IReadOnlyList<string> nodes) =>
+        from clone in CoordinatedIn(around.Topology()?.Groups ?? [])
+        let all = StatusTools.NodesOf(around.Topology(), clone.Name)
+        let copies = new CopyComparison(Session.Table, clone.Name, all)
+        where copies.Record is not null && all.Intersect(nodes, StringComparer.Ordinal).All(copies.IsKnownStale)
+        select (clone.Name, copies.Record!.Node);
 
     /// <summary>For an operator. It ends before the control socket's client gives up.</summary>
     public ToolAnswer CrmAttribute(IEnumerable<string> arguments)

@@ -31,6 +31,18 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
             _workers.GetOrAdd(node, name => new Worker("fence " + name)).Post(() => Fence(FencePlan.Levels(topology, node), node, done));
     }
 
+    /// <summary>Like <see cref="Fence(ClusterTopology, string, Action{Sentence})"/>, but only a node that stays off counts.</summary>
+    public void SwitchOff(ClusterTopology topology, string node, Action<Sentence?> done)
+    {
+        if (!_underWay.TryAdd(node, new Request()))
+        {
+            done($"{node} is already being fenced");
+            return;
+        }
+
+        _workers.GetOrAdd(node, name => new Worker("fence " + name)).Post(() => Fence(LevelsThatKeepOff(topology, node), node, done));
+    }
+
     /// <summary>Ends the delay and the retries of the current request, unless a device has already switched something off.</summary>
     public void Withdraw(string node) => _underWay.GetValueOrDefault(node)?.Withdraw();
 
@@ -81,6 +93,16 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         Answer(node, done, refusals.Count == 0
             ? (Sentence)$"no fence device can fence {node}"
             : refusals.Aggregate((earlier, next) => (Sentence)$"{earlier}; {next}"));
+    }
+
+    /// <summary>A device that can only reboot the node, or cut it off from its storage, would leave it running.</summary>
+    private List<IReadOnlyList<FenceDevice>> LevelsThatKeepOff(ClusterTopology topology, string node)
+    {
+        var levels = FencePlan.Levels(topology, node).Select(level => level.Select(one => one with { Action = FenceAction.Off }).ToList());
+        return [.. levels.Where(level => KeepsOff(level.ConvertAll(device => new FenceAgent(device, _end.Token).Abilities)))];
+
+        static bool KeepsOff(List<FenceAbilities> level) =>
+            level.Exists(agent => agent.EndsTheNode) && level.TrueForAll(agent => agent.SingleAction is null);
     }
 
     private void Answer(string node, Action<Sentence?> done, Sentence? refusal)
