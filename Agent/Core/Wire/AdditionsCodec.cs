@@ -51,11 +51,7 @@ internal static class AdditionsCodec
         if (packet.LongestStop > TimeSpan.Zero)
             writer.Duration(packet.LongestStop);
         writer.Wrap(HeartbeatAdditions.LongestStop, start);
-
-        start = writer.Written;
-        if (packet.Attributes is { KnowsCommitDefault: true })
-            writer.Byte(1);
-        writer.Wrap(HeartbeatAdditions.CommitDefault, start);
+        AttributeCodec.WriteCommitDefault(ref writer, packet.Attributes);
     }
 
     /// <summary>Reads to the end of the packet.</summary>
@@ -93,6 +89,13 @@ internal static class AdditionsCodec
         _ => false,
     };
 
+    private static void ReadRelease(ref WireReader reader, ref Additions read)
+    {
+        var bits = reader.Below((Released | AcceptsRelease) + 1);
+        read.LeaseReleased = (bits & Released) != 0;
+        read.AcceptsRelease = (bits & AcceptsRelease) != 0;
+    }
+
     private static void ReadOne(
         ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups, byte tag, int end, ref Additions read)
     {
@@ -107,10 +110,7 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.Migrations: GroupDetailsCodec.ReadMigrations(ref reader, groups, end); break;
             case HeartbeatAdditions.Replicas: read.Replicas = ReplicaCodec.Read(ref reader, end); break;
             case HeartbeatAdditions.Probes: GroupDetailsCodec.ReadProbes(ref reader, groups, end); break;
-            case HeartbeatAdditions.Release:
-                var bits = reader.Below((Released | AcceptsRelease) + 1);
-                (read.LeaseReleased, read.AcceptsRelease) = ((bits & Released) != 0, (bits & AcceptsRelease) != 0);
-                break;
+            case HeartbeatAdditions.Release: ReadRelease(ref reader, ref read); break;
             case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
             case HeartbeatAdditions.ReplicaData: read.Replicas = ReplicaDataCodec.Read(ref reader, read.Replicas, end); break;
             case HeartbeatAdditions.Watchdogs: read.Watchdogs = WatchdogCodec.Read(ref reader, end); break;
@@ -119,10 +119,7 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.Attributes: read.Attributes = AttributeCodec.Read(ref reader); break;
             case HeartbeatAdditions.Links: GroupDetailsCodec.ReadLinks(ref reader, groups, end); break;
             case HeartbeatAdditions.LongestStop: read.LongestStop = reader.Duration(); break;
-            case HeartbeatAdditions.CommitDefault:
-                if (reader.Byte() == 1 && read.Attributes is { } attributes)
-                    read.Attributes = attributes with { KnowsCommitDefault = true };
-                break;
+            case HeartbeatAdditions.CommitDefault: read.Attributes = AttributeCodec.ReadCommitDefault(ref reader, read.Attributes); break;
             default: reader.Take(end - reader.Position); break;
         }
     }

@@ -13,6 +13,18 @@ internal static class AttributeCodec
 
     private const int LongestWithoutTable = 1_024;
 
+    /// <summary>An addition of its own, because an agent of 0.7.0 refuses unknown flags in the attributes.</summary>
+    public static void WriteCommitDefault(ref WireWriter writer, AttributeEntry? entry)
+    {
+        var start = writer.Written;
+        if (entry is { KnowsCommitDefault: true })
+            writer.Byte(1);
+        writer.Wrap(HeartbeatAdditions.CommitDefault, start);
+    }
+
+    public static AttributeEntry? ReadCommitDefault(ref WireReader reader, AttributeEntry? entry) =>
+        reader.Byte() == 1 && entry is not null ? entry with { KnowsCommitDefault = true } : entry;
+
     public static void Write(ref WireWriter writer, AttributeEntry? entry)
     {
         if (entry is null)
