@@ -16,6 +16,7 @@ public sealed partial class GroupRunner
         {
             if (run.TrackedVipOn(name) is not { } resource)
                 continue;
+            ReportToPrimaries(run, name, topology);
             if (GroupServices.StoppingWith(run.Group, topology).Any())
                 ReportCarrier(run, resource, name);
             else
@@ -36,11 +37,27 @@ public sealed partial class GroupRunner
             ports.Answer(new CarrierReturned(name));
     }
 
+    /// <summary>The planner cannot move a primary for its VIP's group, because the standbys fall behind without that VIP.</summary>
+    private void ReportToPrimaries(GroupRun run, string name, ClusterTopology topology)
+    {
+        foreach (var group in topology.Groups.Where(group => _runs.ContainsKey(group.Name)))
+        {
+            var addresses = GroupServices.WithVipsOf(group, topology).Select(other => other.Name).ToList();
+            if (!addresses.Contains(run.Group))
+                continue;
+            var hasEveryVip = _runs.Values.Where(other => addresses.Contains(other.Group)).All(other => HasOnly(other, name));
+            var role = GroupServices.CoordinatedRoleOf(group, topology)!;
+            _reportedCarriers.Add(name);
+            ports.Answer(new CarrierLost(name, new(group.Name, role.Name, AddressRunner.NoCarrier(name)), hasEveryVip));
+        }
+    }
+
+    private static bool HasOnly(GroupRun run, string name) => run.Addresses.Values.All(address => address.Interface == name);
+
     private void ReportCarrier(GroupRun run, Resource vip, string name)
     {
         _reportedCarriers.Add(name);
-        var hasEveryVip = run.Addresses.Values.All(address => address.Interface == name);
-        ports.Answer(new CarrierLost(name, FailureOf(run, vip, name), hasEveryVip));
+        ports.Answer(new CarrierLost(name, FailureOf(run, vip, name), HasOnly(run, name)));
     }
 
     private static GroupFailure FailureOf(GroupRun run, Resource vip, string name) =>

@@ -29,7 +29,9 @@ internal sealed class CarrierLosses(
     /// </summary>
     public bool IsCutOff(Group declared) =>
         _pending.Exists(loss => loss.Group == declared.Name && (loss.Report.HasEveryVip || successors.AnyFor(declared)))
-        || _failed.Exists(lost => lost.Failure.Group == declared.Name);
+        || HasFailed(declared);
+
+    public bool HasFailed(Group declared) => _failed.Exists(lost => lost.Failure.Group == declared.Name);
 
     public void Take(CarrierLost lost)
     {

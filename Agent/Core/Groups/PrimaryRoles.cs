@@ -38,8 +38,12 @@ internal sealed class PrimaryRoles(ClusterConfig cluster, LocalGroups groups, Ca
     }
 
     /// <summary>A failure of the role itself is left to the copy's recovery, which keeps the rows that no standby has.</summary>
-    private bool MustYield(LocalGroup group, Group declared, PrimaryResource role) =>
-        FailedResourceOf(group) is { } failed && failed != role.Name && successors.AnyFor(declared);
+    private bool MustYield(LocalGroup group, Group declared, PrimaryResource role)
+    {
+        if (FailedResourceOf(group) is not { } failed)
+            return false;
+        return (failed != role.Name || carriers.HasFailed(declared)) && successors.AnyFor(declared);
+    }
 
     /// <summary>Null: the group is not leaving this node for a failure.</summary>
     private string? FailedResourceOf(LocalGroup group)
@@ -54,7 +58,6 @@ internal sealed class PrimaryRoles(ClusterConfig cluster, LocalGroups groups, Ca
     {
         var isInterrupted = group.Phase is GroupPhase.Stopping { Deferred: null } or GroupPhase.LeftRunning
             or GroupPhase.Changing { Change: GroupChange.Restart or GroupChange.Resume };
-        var isLost = isInterrupted || _abandoned.ContainsKey(group.Name) || carriers.IsCutOff(declared);
-        return isLost && declared.Resources.Any(resource => resource is IpResource);
+        return isInterrupted || _abandoned.ContainsKey(group.Name) || carriers.IsCutOff(declared);
     }
 }

@@ -31,7 +31,9 @@ internal sealed class Successors(ClusterConfig cluster, PeerTable peers, Func<At
         var report = peers[other].ReportOf(declared.Name) ?? default;
         if (report.LacksLink)
             return false;
-        var role = declared.Resources.OfType<PrimaryResource>().FirstOrDefault(one => one.IsCoordinatedIn(cluster.Topology.Groups));
+        if (GroupServices.WithVipsOf(declared, cluster.Topology).Any(group => peers[other].ReportOf(group.Name) is { LacksLink: true }))
+            return false;
+        var role = GroupServices.CoordinatedRoleOf(declared, cluster.Topology);
         if (role is not null && !MayBePromoted(other, role.Of))
             return false;
         if (report.Eligibility.State != EligibilityState.Unready)

@@ -16,6 +16,21 @@ internal static class GroupServices
     public static bool IsRequirement(GroupConstraint constraint) =>
         constraint is { Kind: ConstraintKind.With } or { Kind: ConstraintKind.After, Optional: not true };
 
+    public static PrimaryResource? CoordinatedRoleOf(Group group, ClusterTopology topology) =>
+        group.Resources.OfType<PrimaryResource>().FirstOrDefault(role => role.IsCoordinatedIn(topology.Groups));
+
+    /// <summary>For a group with a database's primary role and no VIP: those that run with it, and have the primary's VIPs.</summary>
+    public static IEnumerable<Group> WithVipsOf(Group group, ClusterTopology topology)
+    {
+        if (HasVip(group) || CoordinatedRoleOf(group, topology) is null)
+            return [];
+        return topology.Groups.Where(other => HasVip(other) && other.Constraints.Any(IsWithGroup));
+
+        bool IsWithGroup(GroupConstraint constraint) => constraint.Kind == ConstraintKind.With && constraint.Group == group.Name;
+    }
+
+    public static bool HasVip(Group group) => group.Resources.Any(resource => resource is IpResource);
+
     /// <summary>The groups with services among this one and those that do not run without it.</summary>
     public static IEnumerable<Group> StoppingWith(string group, ClusterTopology topology)
     {
