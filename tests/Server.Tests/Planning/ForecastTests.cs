@@ -91,6 +91,8 @@ public sealed class ForecastTests
     [InlineData("0.3.0", "unmanaged", null)]
     [InlineData("0.2.0", "appended", "stops all of vip if a new resource fails")]
     [InlineData("0.3.0", "appended", null)]
+    [InlineData("0.7.0", "inserted", "restarts all of vip for this change")]
+    [InlineData("0.8.0", "inserted", null)]
     [InlineData("0.3.0", "condition", "have not run yet: haproxy")]
     public void What_a_prediction_cannot_show_is_a_caveat(string version, string edit, string? expected)
     {
@@ -100,6 +102,7 @@ public sealed class ForecastTests
         {
             "unmanaged" => before.Groups[0] with { Resources = [.. Web.Resources.SkipLast(1), App with { Unit = "other" }] },
             "appended" => Web with { Resources = [.. Web.Resources, App with { Name = "more", Unit = "more" }] },
+            "inserted" => Web with { Resources = [new IpResource { Name = "first", Address = "192.0.2.199" }, .. Web.Resources] },
             _ => Web with { Conditions = [new ProcessCondition { Name = "haproxy", Process = "haproxy" }] },
         };
 

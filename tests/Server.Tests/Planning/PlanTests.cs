@@ -65,7 +65,7 @@ public sealed class PlanTests(PortalFixture portal)
     }
 
     [Fact]
-    public async Task An_appended_resource_starts_alone_and_an_inserted_one_restarts_the_group()
+    public async Task A_new_VIP_starts_alone_anywhere_and_an_inserted_route_restarts_the_group()
     {
         await portal.CreateAsync(_topology);
         await using var lb1 = await PlayedAgent.StartAsync(portal, _topology, "lb1", "lb1");
@@ -74,11 +74,11 @@ public sealed class PlanTests(PortalFixture portal)
         var (group, second) = (_topology.Groups[0], new IpResource { Name = "second", Address = "192.0.2.101" });
 
         Assert.Equal(["ip address add 192.0.2.101/32"], await StepsAsync([.. group.Resources, second]));
-        Assert.Equal(
-            ["ip address del 192.0.2.100/24", "ip address add 192.0.2.101/32", "ip address add 192.0.2.100/24"],
-            await StepsAsync([second, .. group.Resources]));
+        Assert.Equal(["ip address add 192.0.2.101/32"], await StepsAsync([second, .. group.Resources]));
         Assert.DoesNotContain((await WithAsync([.. group.Resources, second])).Notes, SaysRestart);
-        Assert.Contains((await WithAsync([second, .. group.Resources])).Notes, SaysRestart);
+        Assert.DoesNotContain((await WithAsync([second, .. group.Resources])).Notes, SaysRestart);
+        var route = new RouteResource { Name = "route", Destination = "198.51.100.0/24", Via = "192.0.2.254" };
+        Assert.Contains((await WithAsync([route, .. group.Resources])).Notes, SaysRestart);
 
         static bool SaysRestart(string note) => note.Contains("restarts the whole group vip", StringComparison.Ordinal);
 
