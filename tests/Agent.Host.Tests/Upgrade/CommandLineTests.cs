@@ -38,4 +38,6 @@ public abstract class CommandLineTests(Release release)
     public sealed class FifthRelease() : SinceSecond(Release.Fifth);
 
     public sealed class SixthRelease() : SinceSecond(Release.Sixth);
+
+    public sealed class SeventhRelease() : SinceSecond(Release.Seventh);
 }

@@ -95,6 +95,8 @@ public abstract class PacketTests(Release release)
 
     public abstract class SinceSecond(Release recorded) : PacketTests(recorded)
     {
+        protected virtual string RelayedVerb => "report";
+
         [Fact]
         public void The_pieces_of_a_long_heartbeat_are_joined()
         {
@@ -104,7 +106,7 @@ public abstract class PacketTests(Release release)
         }
 
         [Fact]
-        public void A_relayed_command_opens() => Assert.Equal("report",
+        public void A_relayed_command_opens() => Assert.Equal(RelayedVerb,
             RelayAnswer.Seal.Unpack(Relayed().Request.Content.ToArray(), RelayJson.Default.AgentCommand, _ring)!.Verb);
 
         private protected void AssertAnswerOpens()
@@ -143,6 +145,11 @@ public abstract class PacketTests(Release release)
     public sealed class FifthRelease() : SinceFourth(Release.Fifth);
 
     public sealed class SixthRelease() : SinceFourth(Release.Sixth);
+
+    public sealed class SeventhRelease() : SinceFourth(Release.Seventh)
+    {
+        protected override string RelayedVerb => "observations";
+    }
 
     public abstract class SinceFourth(Release recorded) : SinceSecond(recorded)
     {

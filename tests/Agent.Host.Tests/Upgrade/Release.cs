@@ -20,6 +20,8 @@ public sealed record Release(string Commit)
 
     public static Release Sixth { get; } = new("b18a09d6");
 
+    public static Release Seventh { get; } = new("6cad9800");
+
     public Guid Cluster => (Guid)Json("state/a/identity.json")["clusterId"]!;
 
     public RevisionEnvelope Revision =>

@@ -250,6 +250,8 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
             ["/problems/data/group", "/problems/data/condition", "/problems/data/address", "/problems/data/observers"];
     }
 
+    public sealed class SeventhRelease() : SinceFourth(Release.Seventh);
+
     public abstract class SinceFourth(Release recorded) : SinceThird(recorded)
     {
         [RootFact]

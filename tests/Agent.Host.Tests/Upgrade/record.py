@@ -130,7 +130,7 @@ def stop(process):
 
 def topology(deadtime=3000, groups=(), paths=(), **more):
     return {
-        "name": "lab", "timing": {"keepaliveMs": 250, "warntimeMs": 1000, "deadtimeMs": deadtime, "initdeadMs": 4000},
+        "name": "lab", "timing": {"keepaliveMs": 250, "warntimeMs": 1000, "deadtimeMs": deadtime, "initdeadMs": 4000, "holdMs": 30000},
         "nodes": [{"name": n, "roles": ["director"], "addresses": [{"path": "direct", "address": f"10.88.1.{i + 1}"}]}
                   for i, n in enumerate(NODES)],
         "paths": [{"name": "direct", "kind": "unicast", "interface": "eth1"}, {"name": "all", "kind": "broadcast", "interface": "eth1"},

@@ -32,7 +32,11 @@ public sealed partial class MessageTests
 
     /// <summary>Records and agents since 0.2.0 carry these keys. A key keeps its arguments, so one wording suffices.</summary>
     private static readonly Dictionary<string, string> Keyed =
-        new[] { Upgrade.Release.Second, Upgrade.Release.Third, Upgrade.Release.Fourth, Upgrade.Release.Fifth, Upgrade.Release.Sixth }
+        new[]
+        {
+            Upgrade.Release.Second, Upgrade.Release.Third, Upgrade.Release.Fourth, Upgrade.Release.Fifth, Upgrade.Release.Sixth,
+            Upgrade.Release.Seventh,
+        }
         .SelectMany(release => System.Text.Json.JsonSerializer.Deserialize<Dictionary<string, string>>(release.Text("messages.json"))!)
         .DistinctBy(message => message.Key, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
 

@@ -101,6 +101,10 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     [Collection(nameof(FifthBackup))]
     public sealed class FifthRelease(FifthBackup restored) : SinceSecond(restored);
 
+    [Trait("Suite", "extended")]
     [Collection(nameof(SixthBackup))]
     public sealed class SixthRelease(SixthBackup restored) : SinceSecond(restored);
+
+    [Collection(nameof(SeventhBackup))]
+    public sealed class SeventhRelease(SeventhBackup restored) : SinceSecond(restored);
 }

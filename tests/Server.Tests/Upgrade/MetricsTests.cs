@@ -140,6 +140,10 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
     [Collection(nameof(FifthBackup))]
     public sealed class FifthRelease(FifthBackup restored) : MetricsTests(restored);
 
+    [Trait("Suite", "extended")]
     [Collection(nameof(SixthBackup))]
     public sealed class SixthRelease(SixthBackup restored) : MetricsTests(restored);
+
+    [Collection(nameof(SeventhBackup))]
+    public sealed class SeventhRelease(SeventhBackup restored) : MetricsTests(restored);
 }

@@ -18,6 +18,8 @@ public sealed record Release(string Commit, string Version)
 
     public static Release Sixth { get; } = new("b18a09d6", "0.6.0");
 
+    public static Release Seventh { get; } = new("6cad9800", "0.7.0");
+
     public string PathOf(string name) => Path.Combine(Folder(), Commit, name);
 
     public string Text(string name) => File.ReadAllText(PathOf(name));

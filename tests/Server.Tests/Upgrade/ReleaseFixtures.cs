@@ -12,6 +12,8 @@ public sealed class FifthBackup() : UpgradedPortal.FromBackup(Release.Fifth);
 
 public sealed class SixthBackup() : UpgradedPortal.FromBackup(Release.Sixth);
 
+public sealed class SeventhBackup() : UpgradedPortal.FromBackup(Release.Seventh);
+
 public sealed class FirstDatabase() : UpgradedPortal.FromDatabase(Release.First);
 
 public sealed class SecondDatabase() : UpgradedPortal.FromDatabase(Release.Second);
@@ -23,6 +25,8 @@ public sealed class FourthDatabase() : UpgradedPortal.FromDatabase(Release.Fourt
 public sealed class FifthDatabase() : UpgradedPortal.FromDatabase(Release.Fifth);
 
 public sealed class SixthDatabase() : UpgradedPortal.FromDatabase(Release.Sixth);
+
+public sealed class SeventhDatabase() : UpgradedPortal.FromDatabase(Release.Seventh);
 
 [CollectionDefinition(nameof(FirstBackup))]
 public sealed class FirstBackupCollection : ICollectionFixture<FirstBackup>;
@@ -41,3 +45,6 @@ public sealed class FifthBackupCollection : ICollectionFixture<FifthBackup>;
 
 [CollectionDefinition(nameof(SixthBackup))]
 public sealed class SixthBackupCollection : ICollectionFixture<SixthBackup>;
+
+[CollectionDefinition(nameof(SeventhBackup))]
+public sealed class SeventhBackupCollection : ICollectionFixture<SeventhBackup>;

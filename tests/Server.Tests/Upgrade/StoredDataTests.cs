@@ -146,5 +146,8 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     [Trait("Suite", "extended")]
     public sealed class FifthRelease(FifthDatabase stored) : SinceSecond(stored), IClassFixture<FifthDatabase>;
 
+    [Trait("Suite", "extended")]
     public sealed class SixthRelease(SixthDatabase stored) : SinceSecond(stored), IClassFixture<SixthDatabase>;
+
+    public sealed class SeventhRelease(SeventhDatabase stored) : SinceSecond(stored), IClassFixture<SeventhDatabase>;
 }

@@ -127,7 +127,8 @@ def rare_fields():
                   {"kind": "systemd", "name": "unit", "unit": "ssh.service", "rise": 2, "fall": 3, "initFail": True},
                   {"kind": "interface", "name": "link", "interface": "eth0", "nodes": ["a"]},
                   {"kind": "file", "name": "file", "file": "/run/drain", "reverse": True},
-                  {"kind": "tcp", "name": "port", "port": 22}, {"kind": "http", "name": "page", "port": 80, "request": "/health"}]
+                  {"kind": "tcp", "name": "port", "port": 22}, {"kind": "http", "name": "page", "port": 80, "request": "/health"},
+                  {"kind": "check", "name": "resolves", "check": {"type": "negotiate", "service": "dns", "request": "example.net"}}]
     routing = [{"kind": "ip", "name": "ip", "address": "192.0.2.100", "trackCarrier": False},
                {"kind": "director", "name": "table", "conntrack": True, "timeouts": {"tcpSeconds": 7200}},
                {"kind": "route", "name": "route", "destination": "default", "via": "192.0.2.254", "table": 7, "metric": 5, "prepend": True},
@@ -142,6 +143,7 @@ def rare_fields():
              "login": "check", "password": "of the check"}
     return {
         "name": "rare", "nodes": nodes, "paths": [{"name": "lan", "kind": "broadcast", "network": "192.0.2.0"}],
+        "timing": {"holdMs": 30000},
         "groups": [{"name": "vip", "resources": routing, "conditions": conditions, "scoreRange": {"lowest": 1, "highest": 254},
                     "clientCheck": {**check, "port": 80}, "moveWhenNotServed": True,
                     "preferences": [{"node": "a", "score": 100, "failback": {"mode": "after", "afterMs": 5000}}],
@@ -151,12 +153,13 @@ def rare_fields():
                    {"name": "client", "resources": [{"kind": "systemd", "name": "client", "unit": "client.service"}],
                     "constraints": [{"kind": "after", "group": "vip", "restart": True}]}],
         "virtualServices": [{"name": "http", "group": "vip", "address": "192.0.2.100", "port": 80, "check": check,
-                             "realServers": [{"address": "192.0.2.3"}, {"name": "c", "address": "192.0.2.4", "drain": True}]}],
+                             "realServers": [{"address": "192.0.2.3", "selfTest": False},
+                                             {"name": "c", "address": "192.0.2.4", "drain": True}]}],
         "fenceDevices": [{"name": "power", "agent": "fence_ipmilan", "nodes": NODES, "parameters": {"password": "of the device"},
                           "nodeDelaysMs": {"a": 5000}, "randomDelayMs": 1000, "plugParameter": "none"},
                          {"name": "disk", "agent": "fence_scsi", "nodes": NODES, "action": "off", "unfence": True}],
         "fenceLevels": [{"name": "both", "nodes": NODES, "devices": ["disk", "power"]}],
-        "alerts": {"webhooks": [URL + "/no-receiver?token=of-the-webhook"]}}
+        "alerts": {"webhooks": [URL + "/no-receiver?token=of-the-webhook"], "command": ["/bin/true"]}}
 
 
 def start_agent(node):
@@ -200,6 +203,8 @@ def add_running_cluster():
     finish(change("PUT", WEB + "/topology", topology, "?trial=true"))
     until(lambda: settled() and owner() == ["a"])
     call("POST", WEB + "/alerts/test")
+    revoked = call("POST", "/api/v1/enrollment-tokens", {"cluster": "rare"})
+    call("POST", f"/api/v1/enrollment-tokens/{revoked['token']['id']}/revoke")
     call("POST", WEB + "/alerts/silence", {"minutes": 60, "node": "c", "reason": "kernel update"})
     return agents
 
