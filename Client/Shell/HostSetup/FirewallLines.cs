@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace ClusterPortal.Client.Shell.HostSetup;
 
 /// <summary>Shell commands that add a host's needs to its firewall, now and for later boots. They take no rule away.</summary>
+/// <remarks>None reloads the firewall, because that drops the rules that other programs have added while it ran.</remarks>
 internal static class FirewallLines
 {
     public const string Firewalld = "firewalld";
@@ -29,40 +30,19 @@ internal static class FirewallLines
 
     public static IEnumerable<string> Of(string firewall, HostNeeds needs) => firewall switch
     {
-        Firewalld => ForFirewalld(needs),
+        Firewalld => FirewalldLines.Of(needs),
         Ufw => ForUfw(needs),
         Nftables => ForNftables(needs),
         _ => InWords(needs),
     };
 
+    private static IEnumerable<(int Number, string Protocol)> PortsOf(HostNeeds needs) =>
+        needs.Ports.Select(port => (port.Number, port.Protocol)).Distinct();
+
+    private static IEnumerable<(int IpProtocol, IPAddress Director)> TunnelsOf(HostNeeds needs) =>
+        needs.Tunnels.Select(one => (one.IpProtocol, one.Director)).Distinct();
+
     private static bool IsIpv6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
-
-    private static IEnumerable<string> ForFirewalld(HostNeeds needs)
-    {
-        const string add = "firewall-cmd --permanent";
-        if (needs.Untracked.Count > 0)
-            yield return "command -v iptables >/dev/null || { echo 'Install iptables, or firewalld skips a rule.' >&2; exit 1; }";
-        List<string> admitted =
-        [
-            .. needs.Ports.Select(port => $"--add-port={port.Number}/{port.Protocol}"),
-            .. needs.TracksFtp ? ["--add-service=ftp"] : Array.Empty<string>(),
-        ];
-        if (admitted.Count > 0)
-            yield return $"{add} {string.Join(' ', admitted)}";
-        foreach (var (protocol, director) in needs.Tunnels)
-        {
-            var rule = $"rule family={Family(director)} source address={director} protocol value={protocol} accept";
-            yield return $"{add} --add-rich-rule='{rule}'";
-        }
-
-        foreach (var vip in needs.Untracked)
-            yield return $"{add} --direct --add-rule {Family(vip)} raw PREROUTING 0 -d {vip} -j CT --notrack";
-        yield return "firewall-cmd --reload";
-        if (needs.Untracked.Count > 0)
-            yield return "firewall-cmd --state";
-
-        static string Family(IPAddress address) => IsIpv6(address) ? "ipv6" : "ipv4";
-    }
 
     /// <summary>ufw's own commands know neither SCTP, nor IP-in-IP, nor the table raw.</summary>
     private static IEnumerable<string> ForUfw(HostNeeds needs)
@@ -70,22 +50,25 @@ internal static class FirewallLines
         List<(bool IsIpv6, string Table, string Rule)> rules =
         [
             .. needs.Untracked.Select(vip => (IsIpv6(vip), "raw", $"PREROUTING -d {vip} -j CT --notrack")),
-            .. needs.Tunnels.Select(one => Accept(IsIpv6(one.Director), $"-s {one.Director} -p {one.IpProtocol}")),
-            .. needs.Ports.Where(port => port.Protocol == "sctp")
+            .. TunnelsOf(needs).Select(one => Accept(IsIpv6(one.Director), $"-s {one.Director} -p {one.IpProtocol}")),
+            .. PortsOf(needs).Where(port => port.Protocol == "sctp")
                 .SelectMany(port => ((bool[])[false, true]).Select(isIpv6 => Accept(isIpv6, $"-p sctp --dport {port.Number}"))),
         ];
-        foreach (var port in needs.Ports.Where(port => port.Protocol != "sctp"))
+        foreach (var port in PortsOf(needs).Where(port => port.Protocol != "sctp"))
             yield return $"ufw allow {port.Number}/{port.Protocol}";
         foreach (var (isIpv6, table, rule) in rules)
         {
             var file = isIpv6 ? "/etc/ufw/before6.rules" : "/etc/ufw/before.rules";
             yield return $"grep -qxF -- '-A {rule}' {file} ||";
             yield return $"  printf '\\n*{table}\\n-A {rule}\\nCOMMIT\\n' >> {file}";
+            var tool = $"{(isIpv6 ? "ip6tables" : "iptables")} -t {table}";
+            yield return $"if {tool} -S {rule.Split(' ')[0]} >/dev/null 2>&1; then"; // ufw's chains exist only while it is active
+            yield return $"  {tool} -C {rule} 2>/dev/null ||";
+            yield return $"    {tool} -A {rule}";
+            yield return "fi";
         }
 
-        if (rules.Count > 0)
-            yield return "ufw reload";
-        if (needs.TracksFtp)
+        if (needs.Ftp.Count > 0)
             yield return "# FTP's transfers also need the connection tracking helper ftp on TCP port 21.";
 
         static (bool, string, string) Accept(bool isIpv6, string match) =>
@@ -99,9 +82,9 @@ internal static class FirewallLines
         const string untracked = "inet lvs_untracked";
         yield return "# This adds to the chain \"input\" of the table \"inet filter\". Change those names if yours differ.";
         yield return $"cat > {NftFile} <<'EOF'";
-        foreach (var port in needs.Ports)
+        foreach (var port in PortsOf(needs))
             yield return $"{accept} {port.Protocol} dport {port.Number} accept";
-        foreach (var (protocol, director) in needs.Tunnels)
+        foreach (var (protocol, director) in TunnelsOf(needs))
             yield return $"{accept} {Family(director)} saddr {director} meta l4proto {protocol} accept";
         if (needs.Untracked.Count > 0)
         {
@@ -120,7 +103,7 @@ internal static class FirewallLines
         yield return $"nft -f {NftFile}";
         yield return "rules=/etc/sysconfig/nftables.conf; [ -e $rules ] || rules=/etc/nftables.conf";
         yield return $"grep -qF {NftFile} $rules || printf '\\ninclude \"{NftFile}\"\\n' >> $rules";
-        if (needs.TracksFtp)
+        if (needs.Ftp.Count > 0)
             yield return "# FTP's transfers also need the connection tracking helper ftp on TCP port 21.";
 
         static string Family(IPAddress address) => IsIpv6(address) ? "ip6" : "ip";
@@ -130,8 +113,8 @@ internal static class FirewallLines
     {
         List<string> admitted =
         [
-            .. needs.Ports.Select(port => $"{port.Number}/{port.Protocol}"),
-            .. needs.Tunnels.Select(one => $"IP protocol {one.IpProtocol} from {one.Director}"),
+            .. PortsOf(needs).Select(port => $"{port.Number}/{port.Protocol}"),
+            .. TunnelsOf(needs).Select(one => $"IP protocol {one.IpProtocol} from {one.Director}"),
         ];
         if (admitted.Count > 0)
             yield return $"# A firewall must admit {string.Join(", ", admitted)}.";

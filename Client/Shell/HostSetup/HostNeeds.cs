@@ -21,7 +21,11 @@ internal sealed class HostNeeds
     {
         _topology = topology;
         if (node is not null)
+        {
+            _topology = LocalInterfaces.On(topology, node.Name);
             AsNode(node);
+        }
+
         foreach (var group in topology.Groups)
         {
             foreach (var service in IpvsCompiler.ServicesOf(topology, group))
@@ -29,15 +33,16 @@ internal sealed class HostNeeds
         }
     }
 
-    public List<(int Number, string Protocol)> Ports { get; } = [];
+    public List<(int Number, string Protocol, Ingress Ingress)> Ports { get; } = [];
 
     /// <value>VIPs whose replies bypass this director, so that its firewall would see only half of each connection.</value>
     public List<IPAddress> Untracked { get; } = [];
 
     /// <value>A tunnelled packet can claim any source, so only the directors may send one.</value>
-    public List<(int IpProtocol, IPAddress Director)> Tunnels { get; } = [];
+    public List<(int IpProtocol, IPAddress Director, Ingress Ingress)> Tunnels { get; } = [];
 
-    public bool TracksFtp { get; private set; }
+    /// <value>Where FTP's transfers arrive, which a helper has to relate to their login.</value>
+    public List<Ingress> Ftp { get; } = [];
 
     /// <value>The VIPs that a real server without an agent must hold without answering ARP.</value>
     public List<(IPAddress Vip, string Device)> SilentVips { get; } = [];
@@ -55,6 +60,14 @@ internal sealed class HostNeeds
         ? [IPAddress.Parse(address)]
         : group.Resources.OfType<IpResource>().Select(vip => IPAddress.Parse(vip.Address));
 
+    /// <summary>With a virtual MAC, the clients' packets arrive on its device.</summary>
+    private static IEnumerable<Ingress> ClientsOf(Group group, VirtualService? service = null)
+    {
+        var vips = group.Resources.OfType<IpResource>().Where(vip => service?.Address is null || vip.Address == service.Address);
+        return vips.Select(vip => new Ingress(vip.VirtualMac?.Device ?? vip.Interface, vip.Address))
+            .DefaultIfEmpty(new(null, service?.Address));
+    }
+
     private static bool Uses(VirtualService service, Func<ForwardingMethod, bool> isMeant) =>
         service.RealServers.Any(server => isMeant(server.Forwarding));
 
@@ -63,12 +76,16 @@ internal sealed class HostNeeds
 
     private void AsNode(Node node)
     {
-        foreach (var path in _topology.Paths.Where(path => path.Kind != PathKind.Serial))
-            AddOnce(Ports, (path.Port, "udp"));
+        foreach (var path in _topology.Paths.Where(path => path.Kind != PathKind.Serial && path.Interface != LocalInterfaces.None))
+        {
+            var address = node.Addresses.FirstOrDefault(own => own.Path == path.Name)?.Address ?? path.Network;
+            AddOnce(Ports, (path.Port, "udp", new Ingress(path.Interface, address)));
+        }
+
         foreach (var group in _topology.Groups.Where(group => MayHold(group, node)))
         {
             if (group.ProbePort is { } probe)
-                AddOnce(Ports, (probe, "tcp"));
+                ClientsOf(group).ToList().ForEach(ingress => AddOnce(Ports, (probe, "tcp", ingress)));
             if (group.Resources.OfType<DirectorResource>().Any())
                 AsDirector(group);
             else if (group.Resources.OfType<IpResource>().Any())
@@ -80,12 +97,13 @@ internal sealed class HostNeeds
     {
         var tables = group.Resources.OfType<DirectorResource>().ToList();
         foreach (var sync in tables.Select(table => table.SyncDaemon).OfType<SyncDaemon>())
-            AddOnce(Ports, (sync.Port > 0 ? sync.Port : SyncPort, "udp"));
+            AddOnce(Ports, (sync.Port > 0 ? sync.Port : SyncPort, "udp", new Ingress(sync.Interface)));
 
         var services = IpvsCompiler.ServicesOf(_topology, group);
         var masqueraded = services.Where(service => Uses(service, method => method == ForwardingMethod.Masq)).ToList();
         var tracked = masqueraded.SelectMany(service => VipsOf(group, service)).ToHashSet();
-        TracksFtp |= masqueraded.Exists(service => service.Port == FtpPort);
+        foreach (var ingress in masqueraded.Where(service => service.Port == FtpPort).SelectMany(service => ClientsOf(group, service)))
+            AddOnce(Ftp, ingress);
         if (masqueraded.Count > 0 && tables.Find(table => table.Conntrack != true) is { } untracking)
         {
             var path = $"/groups/{group.Name}/resources/{untracking.Name}";
@@ -94,7 +112,8 @@ internal sealed class HostNeeds
 
         foreach (var service in services)
         {
-            Admit(service, service.Port);
+            foreach (var ingress in ClientsOf(group, service))
+                Admit(service, service.Port, ingress);
             var bypassed = Uses(service, method => method != ForwardingMethod.Masq) ? VipsOf(group, service) : [];
             foreach (var vip in bypassed)
             {
@@ -106,10 +125,10 @@ internal sealed class HostNeeds
         }
     }
 
-    private void Admit(VirtualService service, int port)
+    private void Admit(VirtualService service, int port, Ingress ingress)
     {
         if (port > 0)
-            AddOnce(Ports, (port, service.Protocol.ToString().ToLowerInvariant()));
+            AddOnce(Ports, (port, service.Protocol.ToString().ToLowerInvariant(), ingress));
         else
             AddOnce(Notes, $"Also admit the ports of the service {service.Name}, which the topology does not name.");
     }
@@ -117,11 +136,13 @@ internal sealed class HostNeeds
     private void AsRealServer(Group group, VirtualService service, RealServer server, Node? node)
     {
         var port = server.Port > 0 ? server.Port : service.Port;
-        Admit(service, port);
-        AdmitCheck(service, server.Check ?? service.Check, port);
+        var link = new Ingress(null, server.Address);
+        Admit(service, port, server.Forwarding == ForwardingMethod.Ipip ? new Ingress(TunnelDevice) : link);
+        AdmitCheck(service, server.Check ?? service.Check, port, link);
         if (server.Forwarding == ForwardingMethod.Masq)
         {
-            TracksFtp |= service.Port == FtpPort;
+            if (service.Port == FtpPort)
+                AddOnce(Ftp, link);
             if (node is null)
                 AddOnce(Notes, "With NAT, this host's default route must be the directors' VIP in its network, unless they use SNAT.");
             return;
@@ -138,14 +159,14 @@ internal sealed class HostNeeds
         }
     }
 
-    private void AdmitCheck(VirtualService service, HealthCheck check, int serverPort)
+    private void AdmitCheck(VirtualService service, HealthCheck check, int serverPort, Ingress link)
     {
         if (check.Type is not (CheckType.Connect or CheckType.Negotiate) || check.Address is not null)
             return;
         var followsService = check.Type == CheckType.Connect || check.Service == "sip";
         var isUdp = CheckServices.UsesUdp(check) || (followsService && check.Transport is null && service.Protocol == IpvsProtocol.Udp);
         if ((check.Port ?? serverPort) is > 0 and var port)
-            AddOnce(Ports, (port, isUdp ? "udp" : "tcp"));
+            AddOnce(Ports, (port, isUdp ? "udp" : "tcp", link));
     }
 
     private void AsTunnelEnd(Group group, IPAddress vip, RealServer server, Node? node)
@@ -162,7 +183,7 @@ internal sealed class HostNeeds
         else if (directors.Count == 0)
             AddOnce(Notes, $"Also admit IP protocol {protocol} from the directors, whose addresses the topology does not name.");
         else
-            directors.ForEach(director => AddOnce(Tunnels, (protocol, director)));
+            directors.ForEach(director => AddOnce(Tunnels, (protocol, director, new Ingress(null, server.Address))));
 
         if (node is not null)
             return;
