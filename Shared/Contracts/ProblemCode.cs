@@ -39,7 +39,10 @@ public static class ProblemCode
     /// <manual severity="warning" subject="cluster"/>
     public const string Observing = "observing";
 
-    /// <summary>The agents observe, and the previous software does not run on this node, or keepalived is in the state FAULT.</summary>
+    /// <summary>
+    /// The agents observe, and the previous software does not run on this node, or keepalived is in the state FAULT, has a failed script,
+    /// or is in an unknown state.
+    /// </summary>
     /// <manual severity="warning" subject="node" details="guides/migration.md#watch-the-old-cluster"/>
     public const string CannotTakeOver = "cannot-take-over";
 

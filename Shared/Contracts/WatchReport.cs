@@ -17,6 +17,9 @@ public sealed record WatchReport
     /// <value>Why that software would not take over on this node; null: no reason is known.</value>
     public string? Fault { get; init; }
 
+    /// <value>True if the fault is only that the state of that software cannot be learnt. Agents before 0.8.0 do not tell.</value>
+    public bool? StateUnknown { get; init; }
+
     public KeyedMessage? KeyedFault { get => KeyedText.Of(Fault); init => Fault = KeyedText.Link(Fault, value); }
 
     /// <value>The settings in keepalived's files that must be the same on all nodes; at most 100.</value>

@@ -14,24 +14,19 @@ public static class VrrpRoles
             && (group.Notify is [_, ..] || group.Resources.Any(resource => resource is not DirectorResource));
     }
 
-    /// <summary>The instances and sync groups that are master, as the import would name their groups.</summary>
+    /// <summary>The instances and sync groups that are master. It is part of the released interface; the agent reads the log.</summary>
     /// <param name="dump">The lines of keepalived.data.</param>
-    public static IEnumerable<string> Masters(IEnumerable<string> dump) => InState("MASTER", dump).Select(ImportedNames.Plain);
-
-    /// <summary>The instances and sync groups that would not become master, under keepalived's own names.</summary>
-    internal static IEnumerable<string> Faulty(IEnumerable<string> dump) => InState("FAULT", dump);
-
-    private static IEnumerable<string> InState(string wanted, IEnumerable<string> dump)
+    public static IEnumerable<string> Masters(IEnumerable<string> dump)
     {
         string? instance = null;
         foreach (var words in dump.Select(line => line.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries)))
         {
             if (words is ["VRRP", "Instance", "=", .. var name])
                 instance = string.Join(' ', name);
-            else if (words is ["State", "=", var state] && state == wanted && instance is not null)
-                yield return instance;
-            else if (words is ["VRRP", "Sync", "Group", "=", var group, var shared] && shared == wanted)
-                yield return group;
+            else if (words is ["State", "=", "MASTER"] && instance is not null)
+                yield return ImportedNames.Plain(instance);
+            else if (words is ["VRRP", "Sync", "Group", "=", var group, "MASTER"])
+                yield return ImportedNames.Plain(group);
         }
     }
 }

@@ -31,7 +31,8 @@ internal sealed class VrrpSettings(HeartbeatKey key)
         return instances.SelectMany(OfInstance).Concat(routers).Concat(services).DistinctBy(one => one.Name, StringComparer.Ordinal);
     }
 
-    private static List<Statement> Blocks(IReadOnlyList<ImportFile> files, string node, IEnumerable<string> nodes)
+    /// <summary>Empty if it is unknown which lines apply.</summary>
+    public static List<Statement> Blocks(IReadOnlyList<ImportFile> files, string node, IEnumerable<string> nodes)
     {
         if (files.Count == 0)
             return [];
@@ -43,11 +44,11 @@ internal sealed class VrrpSettings(HeartbeatKey key)
         return isAmbiguous ? [] : KeepalivedBlocks.Read(text.Lines);
     }
 
-    private static string ConfigId(string node) => node.Split('.')[0];
-
-    private static List<string> Vips(Statement instance) => Sorted(instance.Block
+    public static List<string> Vips(Statement instance) => Sorted(instance.Block
         .Where(list => list.Name is "virtual_ipaddress" or "virtual_ipaddress_excluded")
         .SelectMany(list => list.Block, (_, vip) => Address(vip.Name.Split('/')[0])));
+
+    private static string ConfigId(string node) => node.Split('.')[0];
 
     private static string Address(string text) => IPAddress.TryParse(text, out var address) ? address.ToString() : text;
 

@@ -228,6 +228,9 @@ internal static class ProblemRemedies
     public static Sentence RepairPredecessor(string node) =>
         $"Start the previous software on {node}, or repair the interface or script that its log names.";
 
+    internal static Sentence ReloadKeepalived(string node) =>
+        $"Reload keepalived on {node}, so that it logs its state to the journal. If its VRRP process is stopped or gone, restart it.";
+
     public static Sentence StartAnyServer => $"Start the service on a real server, or correct the check.";
 
     public static Sentence StartGroup(string group) => $"Get the group {group} running first.";

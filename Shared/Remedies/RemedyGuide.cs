@@ -83,7 +83,7 @@ public static class RemedyGuide
         ProblemCode.NotSynchronous => [MatchSynchronousSettings(Node), AllowAlterSystem("/groups/GROUP/resources/CLONE/commitAlone")],
         ProblemCode.PortalUpkeep => [ReplaceToken, RenewPortalCertificate, UpgradeDatabase],
         ProblemCode.CertificateExpired => [RenewCertificate, RenewCertificateOn(Node)],
-        ProblemCode.CannotTakeOver => [RepairPredecessor(Node)],
+        ProblemCode.CannotTakeOver => [RepairPredecessor(Node), ReloadKeepalived(Node)],
         ProblemCode.FilesDiffer => [AlignFiles],
         ProblemCode.NodeUnchecked => [CheckEveryCandidate(Node)],
         _ => [WarningDescriptors.Find(code)?.Remedy],

@@ -17,9 +17,6 @@ public enum Signal
 
     /// <summary>SIGSTOP: freezes the process, and cannot be ignored.</summary>
     Stop = 19,
-
-    /// <summary>SIGUSR1: means what the program defines.</summary>
-    User1 = 10,
 }
 
 public static partial class ProcessSignal

@@ -164,6 +164,8 @@ internal static class VerdictRules
                 [("enrolled", Number(status.Nodes.Count(n => n.Enrolled))), ("total", Number(status.Nodes.Count))]),
             ProblemCode.Observing => (problem.Code, [nodes, .. WatchedOwners(view)]),
             ProblemCode.AgentAway when view.IsObserved => Degraded(problem.Code, nodes, ("variant", "observer-away")),
+            ProblemCode.CannotTakeOver when view.Problems.Any(p => p.Code == problem.Code && p.Data.ContainsKey("reason")) =>
+                Degraded(problem.Code, nodes, ("variant", WatchRules.UnknownState)),
             ProblemCode.NoAgent or ProblemCode.TableDrift => (problem.Code, [nodes]),
             ProblemCode.GroupDown when Handovers.IsPassing(problem) => Degraded("moving", ("what", subject)),
             ProblemCode.AddressTwice => (problem.Code, [("address", data["address"]), nodes]),

@@ -11,6 +11,8 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// </summary>
 internal static class WatchRules
 {
+    public const string UnknownState = "state-unknown";
+
     private const int MostSettings = 10;
 
     public static IEnumerable<Finding> Of(ClusterView view) =>
@@ -128,8 +130,17 @@ internal static class WatchRules
 
     private static IEnumerable<Finding> Faults(NodeReport report)
     {
-        if (report.CutOver?.Watch?.Fault is not { } fault)
+        if (report.CutOver?.Watch is not { Fault: { } fault } watch)
             yield break;
+        if (watch.StateUnknown == true)
+        {
+            yield return new(ProblemCode.CannotTakeOver, Warning, SubjectKind.Node, report.Node,
+                $"It is unknown whether {report.Node} can take over: {Sentence.Reported(fault)}.",
+                ProblemRemedies.ReloadKeepalived(report.Node))
+            { Data = [("reason", UnknownState)] };
+            yield break;
+        }
+
         yield return new(ProblemCode.CannotTakeOver, Warning, SubjectKind.Node, report.Node,
             $"{report.Node} cannot take over: {Sentence.Reported(fault)}.", ProblemRemedies.RepairPredecessor(report.Node));
     }

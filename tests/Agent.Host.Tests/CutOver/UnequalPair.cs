@@ -15,11 +15,16 @@ internal sealed class UnequalPair : AgentCluster
     public UnequalPair(ITestOutputHelper output)
         : base(hosts: 2)
     {
-        (_output, Wrapper) = (output, _ => ["env", "DOTNET_TieredCompilation=1"]);
+        _output = output;
+        SystemLog = new(PathOf("log"));
+        Wrapper = _ => [SystemLog.Enter, "env", "DOTNET_TieredCompilation=1"];
         File.WriteAllText(PathOf("journal"), "");
         foreach (var host in Network.Hosts)
             StartServer(host);
     }
+
+    /// <value>Both hosts log to it.</value>
+    public PrivateJournal SystemLog { get; }
 
     /// <value>The words of the hooks that have run.</value>
     public string[] Journal => File.ReadAllLines(PathOf("journal"));
@@ -37,11 +42,12 @@ internal sealed class UnequalPair : AgentCluster
     public string FileOf(int host) => PathOf($"etc{host}/keepalived.conf");
 
     /// <summary>The hosts share their files, so TMPDIR gives each its own /tmp.</summary>
-    public void StartKeepalived(int host, string configuration)
+    public void StartKeepalived(int host, string configuration, string options = "")
     {
         var (folder, file) = (Directory.CreateDirectory(PathOf($"etc{host}")).FullName, FileOf(host));
         File.WriteAllText(file, configuration + "global_defs {\nscript_user root\n}\n");
-        Run(host, $"TMPDIR={folder} keepalived --vrrp -f {file} -p {file}.pid -r {file}.vrrp.pid </dev/null >/dev/null 2>&1");
+        Run(host, $"TMPDIR={folder} {SystemLog.Enter} keepalived --vrrp {options} -f {file} -p {file}.pid -r {file}.vrrp.pid "
+            + "</dev/null >/dev/null 2>&1");
     }
 
     /// <returns>What init has printed.</returns>
@@ -76,6 +82,7 @@ internal sealed class UnequalPair : AgentCluster
     {
         foreach (var server in _servers.Values)
             server.Dispose();
+        SystemLog.Dispose();
         base.Dispose(disposing);
     }
 

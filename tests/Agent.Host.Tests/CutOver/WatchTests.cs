@@ -96,6 +96,72 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         Assert.Empty(_pair.Journal);
     }
 
+    [RootFact]
+    public void A_weighted_script_that_failed_before_the_agents_started_and_a_stopped_process_are_found_without_a_signal()
+    {
+        StartUsualPair();
+        File.Delete(Tracked(2));
+        _pair.Until(() => _pair.SystemLog.Has("VRRP_Script(check) failed"), "b's script has not failed");
+        _pair.StartAll(Topology);
+        WaitForFaults("b cannot take over: keepalived's script check fails.");
+        File.WriteAllText(Tracked(2), "");
+        WaitForFaults();
+
+        _pair.Run(2, $"kill -STOP $(cat {_pair.FileOf(2)}.vrrp.pid)");
+        WaitForFaults("It is unknown whether b can take over: keepalived's VRRP process is stopped.");
+        _pair.Run(2, $"kill -CONT $(cat {_pair.FileOf(2)}.vrrp.pid)");
+        WaitForFaults();
+        Assert.Empty(Directory.GetFiles(_pair.PathOf(""), "keepalived.data", SearchOption.AllDirectories));
+    }
+
+    [RootFact]
+    public void What_the_journal_has_lost_is_unknown_until_a_reload_and_what_was_read_outlasts_rotation_and_restart()
+    {
+        StartUsualPair();
+        _pair.SystemLog.Erase();
+        _pair.StartAll(Topology);
+        WaitForFaults(NoResult("a"), NoResult("b"));
+        foreach (var host in _pair.Network.Hosts)
+            _pair.Run(host, $"kill -HUP $(cat {_pair.FileOf(host)}.pid)");
+        WaitForFaults();
+
+        _pair.SystemLog.Erase();
+        File.Delete(Tracked(1));
+        WaitForFaults("a cannot take over: keepalived's script check fails.");
+        File.WriteAllText(Tracked(1), "");
+        WaitForFaults();
+        StopAgent(2);
+        _pair.Start(2);
+        WaitForFaults();
+
+        StopAgent(2);
+        var stopped = DateTimeOffset.UtcNow;
+        File.Delete(Tracked(2));
+        _pair.Until(() => _pair.SystemLog.Count("VRRP_Script(check) failed") == 2, "b's script has not failed");
+        Wait.Until(() => DateTimeOffset.UtcNow - stopped > TimeSpan.FromSeconds(1), "the journal counts in seconds");
+        _pair.SystemLog.Erase();
+        _pair.Start(2);
+        WaitForFaults(NoResult("b"));
+
+        static string NoResult(string node) =>
+            $"It is unknown whether {node} can take over: the journal has no result of keepalived's script check.";
+    }
+
+    [RootFact]
+    public void Without_a_log_a_pair_that_tracks_nothing_is_well_and_a_missing_VRRP_process_is_not()
+    {
+        foreach (var host in _pair.Network.Hosts)
+            _pair.StartKeepalived(host, Instance(host == 1 ? 200 : 100, UnequalPair.Vips), "--no-syslog");
+        _pair.WaitUntilServedBy("a");
+        _pair.StartAll(Topology);
+        WaitForFaults();
+
+        _pair.Run(2, $"kill -STOP $(cat {_pair.FileOf(2)}.pid); kill -KILL $(cat {_pair.FileOf(2)}.vrrp.pid)");
+        WaitForFaults("It is unknown whether b can take over: keepalived has no working VRRP process.");
+        _pair.Run(2, $"kill -CONT $(cat {_pair.FileOf(2)}.pid)");
+        WaitForFaults();
+    }
+
     public void Dispose() => _pair.Dispose();
 
     private static bool IsSettledOn(ClusterView view, string node) =>
@@ -126,6 +192,27 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         _pair.WaitUntilServedBy("a");
     }
 
+    /// <summary>A script with a weight, as for HAProxy, that succeeds while the host's file exists.</summary>
+    private void StartUsualPair()
+    {
+        foreach (var host in _pair.Network.Hosts)
+        {
+            File.WriteAllText(Tracked(host), "");
+            _pair.StartKeepalived(host, Tracking($"/usr/bin/test -e {Tracked(host)}", "weight 20", host == 1 ? 101 : 100));
+        }
+
+        _pair.WaitUntilServedBy("a");
+    }
+
+    private void StopAgent(int host)
+    {
+        Tool.Signal(_pair[host], "TERM");
+        Assert.True(_pair[host].WaitForExit(Wait.Patience));
+    }
+
+    private void WaitForFaults(params string[] messages) => Until($"the faults are not [{string.Join(' ', messages)}]",
+        view => view.Problems.Where(one => one.Code == ProblemCode.CannotTakeOver).Select(one => one.Message).SequenceEqual(messages));
+
     private void StopKeepalived(int host)
     {
         var pidFile = _pair.FileOf(host) + ".pid";
@@ -154,7 +241,7 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
     private ClusterView? Look()
     {
         var reports = _pair.Network.Hosts.Select(_pair.TryReport).OfType<NodeReport>().Where(Watching.HasWatch).ToList();
-        if (reports.Count < 2)
+        if (reports.Count < 2 || reports.Exists(report => report.CutOver!.Watch!.Fault?.EndsWith("has not been read") == true))
             return null;
         var view = ClusterView.Of(MemberStatus.Of(Topology, reports) with { SeenFrom = null });
         _seen.UnionWith(view.Problems.Where(one => one.Severity > ProblemSeverity.Info).Select(one => one.Code));

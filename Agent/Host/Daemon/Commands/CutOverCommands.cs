@@ -129,7 +129,7 @@ internal sealed class CutOverCommands(
                 release.Run();
                 return new CutOverAnswer(null); // the next process answers
             case CutOverStep.Inspect when observer.Observing:
-                observer.AskKeepalived();
+                observer.RecordMasters();
                 observer.Look();
                 break;
             case CutOverStep.Prepare or CutOverStep.Retire or CutOverStep.Adopt
@@ -137,7 +137,7 @@ internal sealed class CutOverCommands(
                 throw new CutOverException(reason);
             case CutOverStep.Prepare when observer.Observing:
                 _retirement.Prepare();
-                observer.AskKeepalived();
+                observer.RecordMasters();
                 break;
             case CutOverStep.Retire when observer.Observing:
                 observer.Distrust();

@@ -6,4 +6,5 @@ namespace ClusterPortal.Agent.Host.Inspection.CutOver;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(CutOverRecord))]
+[JsonSerializable(typeof(List<FollowedLog>))]
 internal sealed partial class CutOverJson : JsonSerializerContext;

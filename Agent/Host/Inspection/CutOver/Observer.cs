@@ -39,6 +39,8 @@ internal sealed class Observer(
 
     public required CutOverFile File { get; init; }
 
+    public KeepalivedState Keepalived { get; } = new(parts.Identity.Node, parts.Kernel, new(parts.State, parts.Time));
+
     public Worker Worker { get; } = new("cut-over");
 
     /// <value>Applies the revision that is held, once the node no longer observes.</value>
@@ -127,12 +129,12 @@ internal sealed class Observer(
         return _latest;
     }
 
-    /// <summary>Only for the steps of a cut-over, because keepalived logs each question.</summary>
-    public void AskKeepalived()
+    /// <summary>For the steps of a cut-over, after which nothing shows what keepalived was master of.</summary>
+    public void RecordMasters()
     {
         if (!parts.SeesPredecessors || !memory.Topology!.Groups.Any(VrrpRoles.AreNeededFor))
             return;
-        var masters = KeepalivedState.Masters();
+        var masters = Keepalived.Masters(memory.Topology);
         File.Insist(record => record with { Masters = masters ?? (record.Retired.Count > 0 ? record.Masters : null) });
     }
 
@@ -180,6 +182,7 @@ internal sealed class Observer(
     {
         _end.Cancel();
         Worker.Dispose();
+        Keepalived.Dispose();
     }
 
     private void Decide(ClusterTopology topology)

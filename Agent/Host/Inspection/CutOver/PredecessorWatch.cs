@@ -21,9 +21,12 @@ internal sealed partial class PredecessorWatch : IDisposable
     private static readonly TimeSpan KernelInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan DaemonInterval = TimeSpan.FromSeconds(5);
 
+    /// <summary>A thread that hangs on a stalled disk must not keep a good reading alive.</summary>
+    private static readonly TimeSpan LongestDaemonReading = TimeSpan.FromMinutes(1);
+
     private readonly Worker _kernelThread = new("watched kernel");
     private readonly Worker _daemonThread = new("watched daemon");
-    private readonly PredecessorFaults _faults = new();
+    private readonly PredecessorFaults _faults;
     private readonly StatePart _state;
     private readonly Observer _observer;
     private readonly WatchedVips _vips;
@@ -33,7 +36,7 @@ internal sealed partial class PredecessorWatch : IDisposable
     private readonly ILogger _log;
     private volatile VipReading _held = new([], new());
     private volatile TableReading _balanced = new(new(), []);
-    private volatile DaemonReading _daemon = new(Fault: null, []);
+    private volatile DaemonReading _daemon = Unread();
     private string? _lastError;
 
     /// <summary>Begins at once. The node must have a topology.</summary>
@@ -42,6 +45,7 @@ internal sealed partial class PredecessorWatch : IDisposable
         _state = state;
         _observer = observer;
         _log = state.Log<PredecessorWatch>();
+        _faults = new(observer.Keepalived);
         _vips = new(state.Host.Kernel);
         _table = new(state.Node, state.Host.Kernel.Ipvs);
         _files = new(state.Node);
@@ -62,12 +66,17 @@ internal sealed partial class PredecessorWatch : IDisposable
         var held = _held;
         var balanced = _balanced;
         var daemon = _daemon;
+        if (LeaseClock.Now - daemon.At > LongestDaemonReading)
+            daemon = Unread();
         return report with
         {
             Addresses = held.Addresses,
             Table = balanced.Table,
             Checks = balanced.Checks,
-            CutOver = cutOver with { Watch = held.Watch with { Fault = daemon.Fault, Settings = daemon.Settings } },
+            CutOver = cutOver with
+            {
+                Watch = held.Watch with { Fault = daemon.Fault, StateUnknown = daemon.StateUnknown, Settings = daemon.Settings },
+            },
         };
     }
 
@@ -80,6 +89,9 @@ internal sealed partial class PredecessorWatch : IDisposable
 
     [LoggerMessage(LogLevel.Warning, "cannot watch the previous software: {Reason}")]
     private static partial void LogFailure(ILogger log, string reason);
+
+    private static DaemonReading Unread() =>
+        new(Sentence.Text($"the state of the previous software has not been read"), []) { StateUnknown = true };
 
     private void FollowVips()
     {
@@ -117,7 +129,7 @@ internal sealed partial class PredecessorWatch : IDisposable
 
     private void FollowDaemon()
     {
-        _daemon = Try(NewDaemonReading, unknown: new(Fault: null, []));
+        _daemon = Try(NewDaemonReading, unknown: Unread());
         _daemonThread.PostAt(LeaseClock.Now + DaemonInterval, FollowDaemon);
     }
 
@@ -127,9 +139,11 @@ internal sealed partial class PredecessorWatch : IDisposable
         if (_observer.File.Record is not { Observing: true, HadPredecessor: true, Retired: [] })
             return new(Fault: null, []);
         var predecessors = _observer.Predecessors();
-        var standingBy = _held.Watch.Groups.Where(group => group.State == GroupState.Stopped).Select(group => group.Group).ToList();
-        var fault = _faults.Find(predecessors, standingBy, LeaseClock.Now);
-        return new(Sentence.TextOrNull(fault), _files.Read(predecessors, Topology, _state.Memory.Keys));
+        var fault = _faults.Find(predecessors, Topology);
+        return new(Sentence.TextOrNull(fault?.Reason), _files.Read(predecessors, Topology, _state.Memory.Keys))
+        {
+            StateUnknown = fault is { IsUnknown: true } ? true : null,
+        };
     }
 
     private T Try<T>(Func<T> read, T unknown)
@@ -150,5 +164,10 @@ internal sealed partial class PredecessorWatch : IDisposable
 
     private sealed record TableReading(TableReport Table, List<CheckReport> Checks);
 
-    private sealed record DaemonReading(string? Fault, List<FileSetting> Settings);
+    private sealed record DaemonReading(string? Fault, List<FileSetting> Settings)
+    {
+        public bool? StateUnknown { get; init; }
+
+        public Instant At { get; } = LeaseClock.Now;
+    }
 }

@@ -19,7 +19,7 @@ internal sealed class WatchedFiles(string node)
         if (keys?.Keys.FirstOrDefault(one => one.Id == keys.SendWith) is not { } key)
             return [];
         var files = Collect(predecessors);
-        if (key == _key && files.Count == _files.Count && files.Zip(_files).All(pair => IsSame(pair.First, pair.Second)))
+        if (key == _key && AreSame(files, _files))
             return _settings;
         _key = key;
         _files = files;
@@ -27,9 +27,11 @@ internal sealed class WatchedFiles(string node)
         return _settings;
     }
 
-    private static bool IsSame(ImportFile a, ImportFile b) => a.Name == b.Name && a.Content.AsSpan().SequenceEqual(b.Content);
+    public static bool AreSame(List<ImportFile> some, List<ImportFile> others) =>
+        some.Count == others.Count && some.Zip(others).All(pair => IsSame(pair.First, pair.Second));
 
-    private static List<ImportFile> Collect(List<Predecessor> predecessors)
+    /// <summary>Those of the first keepalived; empty if they cannot be read.</summary>
+    public static List<ImportFile> Collect(List<Predecessor> predecessors)
     {
         try
         {
@@ -40,4 +42,6 @@ internal sealed class WatchedFiles(string node)
             return []; // nothing is compared, and the take-over's preflight says why
         }
     }
+
+    private static bool IsSame(ImportFile a, ImportFile b) => a.Name == b.Name && a.Content.AsSpan().SequenceEqual(b.Content);
 }

@@ -23,6 +23,9 @@ public sealed record ProgramCall(params IReadOnlyList<string> Arguments)
     /// <value>Null: it is ended at its timeout, whatever it is doing.</value>
     public Overrun? Overrun { get; init; }
 
+    /// <value>Gets each line of standard output on another thread, for output of any length. The end then has none of it.</value>
+    public Action<string>? EachLine { get; init; }
+
     public override string ToString() => string.Join(' ', InlineSecrets.Hide(Arguments));
 }
 

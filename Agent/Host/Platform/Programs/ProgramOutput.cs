@@ -13,7 +13,11 @@ internal sealed class ProgramOutput
     private readonly Task _reading;
 
     // On another thread from the start: reads of endless output never have to wait, and would keep the caller from its timeout.
-    public ProgramOutput(StreamReader reader) => (_pipe, _reading) = ((PipeStream)reader.BaseStream, Task.Run(() => ReadAsync(reader)));
+    public ProgramOutput(StreamReader reader, Action<string>? eachLine = null)
+    {
+        _pipe = (PipeStream)reader.BaseStream;
+        _reading = Task.Run(() => ReadAsync(reader, eachLine));
+    }
 
     /// <summary>What came until the stream ended, or until that time: a daemon that the program left behind may hold it open for ever.</summary>
     public string Take(TimeSpan longest)
@@ -30,11 +34,13 @@ internal sealed class ProgramOutput
             _pipe.Dispose();
     }
 
-    private async Task ReadAsync(StreamReader reader)
+    private async Task ReadAsync(StreamReader reader, Action<string>? eachLine)
     {
         var buffer = new char[4_096];
         try
         {
+            while (eachLine is not null && await reader.ReadLineAsync() is { } line)
+                eachLine(line);
             while (await reader.ReadAsync(buffer) is > 0 and var read)
                 Keep(buffer.AsSpan(0, read));
         }

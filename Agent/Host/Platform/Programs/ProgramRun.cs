@@ -33,7 +33,7 @@ public static class ProgramRun
         {
             ProcessSignal.KeepBrokenPipeFromChildren();
             using var process = AgentLimits.Start(Describe(program, call), call.Environment.Keys);
-            var output = new ProgramOutput(process.StandardOutput);
+            var output = new ProgramOutput(process.StandardOutput, call.EachLine);
             var errors = new ProgramOutput(process.StandardError);
             call.Started?.Invoke(process.Id);
             Feed(process, call.Input);
