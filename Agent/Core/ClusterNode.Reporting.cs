@@ -148,8 +148,16 @@ public sealed partial class ClusterNode
             Missed = peer.MissedInAll,
             Life = peer.Incarnation,
             LastWord = _peers.Up.Contains(other) ? null : LastWordOf(peer),
+            ConfirmationWaitMs = ConfirmationWaitMs(other, now),
             Paths = paths,
         };
+    }
+
+    /// <summary>In whole seconds, so that not every report counts as a change.</summary>
+    private long? ConfirmationWaitMs(int other, Instant now)
+    {
+        var stoppedAt = _peers.Up.Contains(other) ? now : _confirmations.StoppedAt(other, now);
+        return stoppedAt > now ? (long)Math.Ceiling((stoppedAt - now).TotalSeconds) * 1_000 : null;
     }
 
     private LastWord? LastWordOf(Peer peer)

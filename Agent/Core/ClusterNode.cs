@@ -35,6 +35,7 @@ public sealed partial class ClusterNode
     private readonly NodeGroups _groups;
     private readonly GroupHolds _holds;
     private readonly Fencer _fencer;
+    private readonly Confirmations _confirmations;
     private readonly AbsentNodes _absent;
     private readonly RemovedNodes _removed;
     private readonly Coordinator _coordinator;
@@ -100,6 +101,7 @@ public sealed partial class ClusterNode
         _latecomers = new Latecomers(_step, _cluster, _peers, _quorum, _views);
         _groups = new NodeGroups(_step, _cluster, _self, _peers, () => _quorum.Exclusive, LatestAttributes, start.Handover);
         _fencer = new Fencer(_step, _cluster, _self, _peers, _quorum, _groups.Table);
+        _confirmations = new Confirmations(_step, _cluster, _self, _peers, _quorum, _grants, _groups.StopLimits, _fencer);
         _absent = new AbsentNodes(_step, _cluster, _peers, _quorum, _grants, _fencer, stored?.AbsentNodes ?? []);
         _removed = new RemovedNodes(_cluster, _peers, _quorum, stored, start.Topology);
         (_links, _dismissal) = (new OwnLinks(_step, _cluster, _peers), new OwnDismissal(_step, _cluster, _self, _peers, start));
@@ -108,8 +110,8 @@ public sealed partial class ClusterNode
         _peerRecords = new PeerRecords(_step, _cluster, stored?.PeerRecords ?? []);
         _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, _peerRecords, stored?.Replicas ?? []);
         _coordinator = new Coordinator(
-            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening, _latecomers,
-            () => _replicas.Entries, LatestAttributes);
+            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _confirmations, _removed, _watchdogs, _listening,
+            _latecomers, () => _replicas.Entries, LatestAttributes);
         _attributes = ComposeAttributes(stored?.Attributes ?? AttributeRecord.None);
         _holds = new GroupHolds(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control,
             new HeldDatabases(_cluster, LatestAttributes, start.SynchronousClones));
@@ -272,6 +274,7 @@ public sealed partial class ClusterNode
             case FilterExpired: LoseLease(StopReason.FilterExpired); break;
             case StandbyChanged or MoveRequested or VotersLost: TakeCommand(input); break;
             case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
+            case ConfirmedOff or PeerProbed: _confirmations.Take(input); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
             case LongestStopChanged stop:
                 _step.Changed |= _self.LongestStop != stop.Longest;
@@ -374,6 +377,7 @@ public sealed partial class ClusterNode
         Persist(wanted: _absent.Update(_views.Accepted.Members) || watchdogsChanged);
         RenewLease();
         _latecomers.Update(_hadLease);
+        _confirmations.Advance(_hadLease && !_evicted);
         _holds.Advance(_hadLease && !_evicted);
         if (_replicas.Advance())
             Persist(wanted: true);
@@ -451,6 +455,7 @@ public sealed partial class ClusterNode
         next = Instant.Min(next, Instant.Min(_quorum.NextDeadline, _departure.NextDeadline));
         next = Instant.Min(next, Instant.Min(_withdrawal.NextDeadline, _attributes.NextDeadline));
         next = Instant.Min(next, Instant.Min(_latecomers.NextDeadline, _holds.NextDeadline));
+        next = Instant.Min(next, _confirmations.NextDeadline);
         if (_connectivity.Agreed != _loggedPartition)
             next = Instant.Min(next, _logPartitionAt);
         return next;

@@ -300,7 +300,7 @@ public static class EventKind
     /// <manual section="groups" fields="device, target, reason"/>
     public const string FenceDeviceDistrusted = "fence-device-distrusted";
 
-    /// <summary>Fencing failed and will be retried.</summary>
+    /// <summary>Fencing failed and will be retried. With <c>againMs</c> 0, a confirmation is void because the node runs.</summary>
     /// <manual section="groups" fields="target, reason, againMs"/>
     public const string FencingFailed = "fencing-failed";
 

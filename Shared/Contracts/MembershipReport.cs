@@ -67,6 +67,13 @@ public sealed record PeerReport
     /// <value>How many of its heartbeats this agent has missed in all.</value>
     public long Missed { get; init; }
 
+    /// <value>
+    /// How long a confirmation that it is off would take to count, because it may still hold or stop its services. Null: it is up, that
+    /// time is over, or the agent is older than 0.8.0.
+    /// </value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ConfirmationWaitMs { get; init; }
+
     /// <value>Its last known incarnation; 0: none. Only for use inside the agent.</value>
     [JsonIgnore]
     public ulong Life { get; init; }

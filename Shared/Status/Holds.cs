@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status;
 
@@ -39,32 +38,12 @@ internal static partial class Holds
         verdict["holdSeconds"] = Seconds(leftMs).ToString(CultureInfo.InvariantCulture);
     }
 
-    /// <summary>For an operator who confirms that the node is off; null: any hold is over. Exceptions may have ended it sooner.</summary>
-    public static Sentence? Warning(ClusterView view, string node)
+    /// <summary>For an operator who confirms that the node is off; null: that takes effect at once.</summary>
+    public static Sentence? ConfirmationWait(IEnumerable<NodeReport> reports, string? node)
     {
-        var topology = view.Status.Topology;
-        var holdMs = topology.Timing.HoldMs ?? Timing.DefaultHoldMs;
-        if (holdMs == 0 || !topology.Groups.Any(group => MayBeHeld(group) && ClusterJudge.MayRun(topology, group, node)))
+        if (reports.SelectMany(report => report.Peers).Where(peer => peer.Node == node).Max(peer => peer.ConfirmationWaitMs) is not { } ms)
             return null;
-        if (SilentMs(view, node) is not { } silentMs)
-            return null;
-
-        // The hold begins only when the lease ends.
-        var leftMs = topology.Timing.DeadtimeMs + holdMs - silentMs;
-        if (leftMs <= 0)
-            return null;
-        return $"If {node} is only cut off, it may hold its services for up to {Seconds(leftMs)} s more, and they would run twice.";
-    }
-
-    private static bool MayBeHeld(Topology.Group group) => group is { Disabled: false, Takeover: not TakeoverPolicy.Timeout }
-        && group.Resources.Any(resource => !resource.Has(ResourceTraits.NetworkOnly));
-
-    /// <summary>Null: a reporting node still hears it, or none ever has.</summary>
-    private static double? SilentMs(ClusterView view, string node)
-    {
-        if (view.IsSeenByPeers(node))
-            return null;
-        return view.Reports.SelectMany(report => report.Peers).Where(peer => peer.Node == node).Min(peer => peer.LastHeardMs);
+        return $"The confirmation takes effect in {Seconds(ms)} s. Until then, {node} could still hold or stop its services.";
     }
 
     private static long Seconds(double ms) => (long)Math.Ceiling(ms / 1_000);

@@ -20,6 +20,8 @@ public static class PlacementWords
             WaitReasons.NoCandidate when on is not null => LostCopies(plan),
             WaitReasons.NoCandidate => $"no node may run it",
             WaitReasons.Cleanup => $"it is blocked on {on} and may still run there",
+            WaitReasons.Fencing when plan.WaitRemainingMs is { } ms =>
+                $"the confirmation that {on} is off has not taken effect yet ({ms / 1_000} s left)",
             WaitReasons.Fencing => $"it may still run on {on}, which is not fenced yet",
             WaitReasons.Copy => $"a copy that the cluster did not start runs on {on}",
             WaitReasons.Watchdog => $"the watchdog of {on} has not reset it yet",

@@ -30,8 +30,8 @@ internal sealed class Coordinator
 
     public Coordinator(
         StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views,
-        LeaseGrants grants, NodeGroups groups, Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening,
-        Latecomers latecomers, Func<ImmutableArray<ReplicaEntry>> replicas, Func<AttributeTable> attributes)
+        LeaseGrants grants, NodeGroups groups, Fencer fencer, Confirmations confirmations, RemovedNodes removed, WatchdogRecords watchdogs,
+        Listening listening, Latecomers latecomers, Func<ImmutableArray<ReplicaEntry>> replicas, Func<AttributeTable> attributes)
     {
         (_views, _fencer) = (views, fencer);
         var members = new MemberReports(cluster, self, peers, views, groups.Table);
@@ -48,7 +48,8 @@ internal sealed class Coordinator
         _newTerm = () =>
         {
             var proof = new StopProof(
-                step, cluster, self, peers, quorum, views, grants, fencer, removed, watchdogs, listening, latecomers, _wakeUp);
+                step, cluster, self, peers, quorum, views, grants, fencer, confirmations, removed, watchdogs, listening, latecomers,
+                _wakeUp);
             var copies = new CopyCheck(step, cluster, members, groups.Table, groups.Probes, _wakeUp);
             var orders = new OrderBook(step, cluster, peers, quorum, views, copies, _causes);
             var spread = new RevisionSpread(step, cluster, members, _wakeUp);

@@ -15,7 +15,8 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class StopProof(
     StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views, LeaseGrants grants,
-    Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening, Latecomers latecomers, WakeUp wakeUp)
+    Fencer fencer, Confirmations confirmations, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening, Latecomers latecomers,
+    WakeUp wakeUp)
 {
     /// <summary>Watchdogs count in whole seconds (include/uapi/linux/watchdog.h, WDIOC_SETTIMEOUT).</summary>
     private static readonly TimeSpan WatchdogMargin = TimeSpan.FromSeconds(1);
@@ -48,7 +49,7 @@ internal sealed class StopProof(
             return null;
         Wait? wait = null;
         foreach (var other in outside)
-            wait = AwaitOff(group, other) ?? wait;
+            wait = WithoutNeedlessAdvice(AwaitOff(group, other), other) ?? wait;
         return wait;
     }
 
@@ -205,6 +206,16 @@ internal sealed class StopProof(
             return new Wait(WaitReason.Fencing, name, NeedsOperator: true);
         wakeUp.By(reset);
         return new Wait(cluster.CanBeFenced(other) ? WaitReason.Fencing : WaitReason.Watchdog, name);
+    }
+
+    /// <summary>No operator is asked to confirm a node that is confirmed already, or that is seen to run.</summary>
+    private Wait? WithoutNeedlessAdvice(Wait? wait, int other)
+    {
+        if (wait is not { NeedsOperator: true })
+            return wait;
+        if (confirmations.DueAt(other) is { } due)
+            return new Wait(WaitReason.Fencing, wait.On) { Until = due };
+        return confirmations.Answering.Contains(other) ? wait with { NeedsOperator = false } : wait;
     }
 
     private bool MayRun(Group group, int other) => cluster.Declared(other) is null

@@ -165,8 +165,14 @@ public sealed record RestartRequested(string Group) : NodeInput;
 /// <summary>An operator wants a node fenced, whatever it runs. The best other member acts on it.</summary>
 public sealed record FenceRequested(string Node) : NodeInput;
 
-/// <summary>A fence device or an operator confirms that a node is off. That holds until the node sends again.</summary>
+/// <summary>A node is known to be off, as from a fence device. That holds until the node sends again.</summary>
 public sealed record NodeFenced(string Node) : NodeInput;
+
+/// <summary>An operator confirms that a node is off. That may be a mistake, so it counts only once the node must have stopped.</summary>
+public sealed record ConfirmedOff(string Node) : NodeInput;
+
+/// <summary>A node whose heartbeats do not arrive answers for a VIP, or no longer does.</summary>
+public sealed record PeerProbed(string Node, bool Answers) : NodeInput;
 
 /// <summary>An operator confirms that these nodes, and any removed voters, are off. Only the others' votes count from now on.</summary>
 public sealed record VotersLost(IReadOnlyList<string> Nodes) : NodeInput;

@@ -44,7 +44,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     /// <param name="isForNode">It concerns this node unless it names another.</param>
     public async Task RunAsync(OperationRequest request, bool isForNode)
     {
-        if (Look(isNeeded: NeedsPlan || ForLocalAgent(request, self: null) is null) is not var (before, self))
+        if (Look(isNeeded: NeedsPlan || IsFollowed(request) || ForLocalAgent(request, self: null) is null) is not var (before, self))
         {
             ControlCommands.Print(_state, ForLocalAgent(request, self: null)!);
             if (Waits && request.Kind is OperationKind.Standby or OperationKind.Move)
@@ -69,11 +69,14 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         }
 
         await TellAgentAsync(request, local, watch);
-        Subject = request.Node ?? request.Group;
+        Subject = request.Node ?? request.Group ?? request.Target;
         Shortfall = new ActionPlanner(request, before.Status).Plan().Value?.Shortfall(before.Status);
         if (Shortfall is not null)
             Terminal.Line($"{request.Kind} {Subject}: {Shortfall}");
     }
+
+    /// <summary>A confirmation has succeeded only when it has taken effect, which the agent's answer does not show.</summary>
+    private bool IsFollowed(OperationRequest request) => Waits && request.Kind == OperationKind.ConfirmFenced;
 
     /// <summary>The local agent takes these without a plan, so they also work where the cluster cannot be read.</summary>
     private ControlRequest? ForLocalAgent(OperationRequest request, string? self) => request.Kind switch
@@ -82,6 +85,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
             new(request.Kind) { Force = parsed.GetValue(Flags.Force) },
         OperationKind.Move or OperationKind.Release => new(OperationKind.Move, request.Group, request.Target),
         OperationKind.Cleanup => new(request.Kind, request.Group, request.Node),
+        OperationKind.ConfirmFenced => new(request.Kind, Target: request.Target),
         _ => null,
     };
 
@@ -147,6 +151,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
             Terminal.Note($"The move pins {request.Group} to {request.Target}. The command \"release {request.Group}\" removes the pin.");
         if (Waits && request.Verb == OperationKind.Standby)
             await watch.StandbyAsync();
+        else if (IsFollowed(action))
+            await watch.ConfirmationAsync(request.Target!);
         // A move to a node that is ruled out has always been a valid way to pin a group for later.
         else if (Waits && request.Verb == OperationKind.Move && (request.Target is null || response.Note is null))
             await watch.MoveAsync(request.Group!, request.Target);

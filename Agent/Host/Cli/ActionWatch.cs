@@ -119,6 +119,16 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         _ => Task.CompletedTask,
     };
 
+    /// <summary>The agent passes a confirmation on to the coordinator, and takes it itself if that does not answer.</summary>
+    /// <exception cref="AgentException">It does not take effect.</exception>
+    public Task ConfirmationAsync(string target)
+    {
+        var coordinator = before.ReportOf(node)?.Membership.Coordinator;
+        var taker = coordinator is not null && before.ReportOf(coordinator) is not null ? coordinator : node;
+        _silent.Add(target);
+        return FollowAsync(ConfirmationPlanner.Follow(target, [taker], before.Status, newestEvent: long.MinValue), revision: 0);
+    }
+
     public IEnumerable<string> ProblemsSinceStart(ClusterStatus now) =>
         new ServiceWatch(before, new([], []), now.Cluster.Revision).Reasons(ClusterView.Of(now));
 

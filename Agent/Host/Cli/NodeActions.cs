@@ -38,8 +38,6 @@ internal sealed class NodeActions(ParseResult parsed, TimeProvider time)
             case OperationKind.Restart when request.Group is null:
                 await RestartAgentAsync();
                 return ExitCodes.Ok;
-            case OperationKind.ConfirmFenced:
-                return ControlCommands.Print(_state, new(request.Kind, Target: request.Target));
             case OperationKind.SelfTest:
                 RefuseWaitOptions("runs the test itself");
                 return SelfTestCommand.Run(_state, request.Service);

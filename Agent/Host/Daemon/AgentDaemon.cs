@@ -62,7 +62,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Shutdown = new(_loop, _revisions, _resources.LeftOvers, _resources.Programs, _state.Board, host.Time);
 
         // The ways in: the control socket, other members, monitoring and the portal.
-        var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, host.Time);
+        var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, host);
         status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection];
         _rollouts = new(host.State, () => Memory.Revision!, host.Time, log) { Events = Events };
         View = new(status, _peers.NewClient(), _handovers);

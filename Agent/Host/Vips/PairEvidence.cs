@@ -15,6 +15,7 @@ internal sealed class PairEvidence : IDisposable
     private readonly AgentMemory _memory;
     private readonly ReportBoard _board;
     private readonly AddresslessOwner _addressless;
+    private readonly AwaitedNodes _awaited;
 
     public PairEvidence(StatePart state, AddressKeeper keeper, AcceptedVips accepted)
     {
@@ -26,12 +27,15 @@ internal sealed class PairEvidence : IDisposable
             PathWarnings = () => state.Loop.Current?.PathWarnings ?? [],
         };
         _addressless = new(node, kernel, keeper, state.Conditions.RaiseSoon);
+        _awaited = new(state);
         SharedVips = new(keeper, new(node, kernel), _addressless,
             () => (board.Latest, memory.Topology) is ({ } report, { } topology) && PeerContact.IsLost(report, topology) ? topology : null);
         board.Published += report =>
         {
-            if (state.Host.ProbesVips && memory.Topology is { } topology)
-                LoneStart.Hear(report, topology);
+            if (!state.Host.ProbesVips || memory.Topology is not { } topology)
+                return;
+            LoneStart.Hear(report, topology);
+            _awaited.Hear(report);
         };
     }
 
@@ -54,7 +58,7 @@ internal sealed class PairEvidence : IDisposable
         {
             if (OtherClusters.Has(peer.Node, within))
                 yield return NodeWarning.Of(NodeWarning.OtherCluster, $"{peer.Node} sends the heartbeats of another cluster");
-            else if (claims.Find(claim => claim.By.Node == peer.Node).Vip is { } vip)
+            else if ((claims.Find(claim => claim.By.Node == peer.Node).Vip ?? _awaited.VipOf(peer.Node)) is { } vip)
                 yield return NodeWarning.Of(NodeWarning.PeerUnheard, Unheard(peer, vip));
             else if (WaitsForDeaf(peer))
                 yield return NodeWarning.Of(NodeWarning.PeerUnheard, $"{peer.Node} is alive, but does not receive this node's heartbeats");
@@ -66,7 +70,11 @@ internal sealed class PairEvidence : IDisposable
             yield return NodeWarning.Of(NodeWarning.DuplicateAddress, $"{vip}: {hardware}");
     }
 
-    public void Dispose() => LoneStart.Dispose();
+    public void Dispose()
+    {
+        LoneStart.Dispose();
+        _awaited.Dispose();
+    }
 
     /// <summary>Each of its heartbeats renews the wait for its lease, so that wait does not end by itself.</summary>
     private bool WaitsForDeaf(PeerReport peer) => IsDeaf(peer) && (_board.Latest, _memory.Topology) is ({ } report, { } topology)

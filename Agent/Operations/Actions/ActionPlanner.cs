@@ -261,11 +261,10 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             return Answers.Not<ActionPlan>(Codes.Conflict, $"The agent of {target} is connected, so the node is not off.");
         if (coordinators.Count == 0)
             return NoCoordinator();
-        return Answers.Ok(new ActionPlan(target)
+        return Answers.Ok(ConfirmationPlanner.Follow(target, coordinators, status, NewestEvent()) with
         {
             Nodes = coordinators,
             Command = new(default, request.Kind, Target: target),
-            Findings = _ => Holds.Warning(_view, target) is { } warning ? [warning] : [],
         });
     }
 

@@ -35,7 +35,8 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
             + "or the service's drainSeconds have passed.", Service, Server),
         new(OperationKind.Undrain, "End a real server's drain, and wait until it gets connections.", Service, Server),
         new(OperationKind.Fence, "Fence a node with its fence device.", Target),
-        new(OperationKind.ConfirmFenced, "Confirm that a node is powered off. If it is not, shared data can be corrupted.", Target),
+        new(OperationKind.ConfirmFenced, "Confirm that a node is powered off, and wait until that takes effect. "
+            + "If it is not off, shared data can be corrupted.", Target),
         new(OperationKind.RunCheck, "Run a service's health checks now.",
             Service, Server.Optional("Only this real server."),
             new Field("node", "--node", "Check from this node. Default: from every director.")),

@@ -40,7 +40,7 @@ internal static class OutageRules
     }
 
     private static Finding BehindUnheardPeer(ClusterView view, GroupView group, Finding down) =>
-        group is { Plan: { WaitingFor: WaitReasons.LeaseGrants, WaitingOn: { } peer }, PlannedBy: { } node }
+        group is { Plan: { WaitingFor: WaitReasons.LeaseGrants or WaitReasons.Fencing, WaitingOn: { } peer }, PlannedBy: { } node }
         && WarningDescriptors.Names(view.ReportOf(node)!.Warnings, NodeWarning.PeerUnheard, peer)
             ? down with
             {

@@ -147,12 +147,13 @@ public sealed class LiveMigrationTests : IDisposable
             StartTimeoutMs = 120_000,
             StopTimeoutMs = 1_000, // it has no system that could shut down
         };
-        return SeparateHosts.Trio(new Group
+        var trio = SeparateHosts.Trio(new Group
         {
             Name = "guest",
             Resources = [guest],
             Preferences = [new NodePreference("a", 2), new NodePreference("b", 1)],
             PreferredOnly = true,
         });
+        return trio with { Timing = trio.Timing with { HoldMs = 5_000 } }; // a confirmation waits for the hold
     }
 }

@@ -33,7 +33,9 @@ public sealed class UnorderedCopyTests : IDisposable
     [RootFact]
     public void The_service_of_a_removed_node_starts_elsewhere_only_after_a_confirmation()
     {
-        var topology = Topology();
+        var slow = Topology();
+        var quick = slow.Groups[0] with { Resources = [slow.Groups[0].Resources[0] with { StopTimeoutMs = 2_000 }] };
+        var topology = slow with { Groups = [quick], Timing = slow.Timing with { HoldMs = 0 } };
         _hosts.StartAll(topology);
         _hosts.Until(() => State(1) == GroupState.Started, "the group does not start");
         _hosts.SignalAgent(1, "STOP");

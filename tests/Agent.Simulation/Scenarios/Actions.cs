@@ -69,7 +69,8 @@ internal static class Actions
         known.Add("cleanup {group}", (s, a) => s.TellAll(new CleanupRequested(a[0])));
         known.Add("restart {group}", (s, a) => s.TellAll(new RestartRequested(a[0])));
         known.Add("fence {node}", (s, a) => s.TellAll(new FenceRequested(a[0])));
-        known.Add("confirm that {node} is off", (s, a) => s.TellCoordinator(new NodeFenced(a[0])));
+        known.Add("confirm that {node} is off", (s, a) => s.TellCoordinator(new ConfirmedOff(a[0])));
+        known.Add("a device reports that {node} is off", (s, a) => s.TellCoordinator(new NodeFenced(a[0])));
 
         known.Add("the condition of {group} fails on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Faulted)));
         known.Add("the condition of {group} begins to fail on {nodes...}", (s, a) =>

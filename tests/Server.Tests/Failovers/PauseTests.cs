@@ -69,16 +69,14 @@ public sealed class PauseTests
     }
 
     [Theory]
-    [InlineData(12, null, "for up to 50 s more")]
-    [InlineData(63, null, "^$")]
-    [InlineData(12, 0, "^$")]
-    public void A_confirmation_warns_while_the_node_may_hold(int silentSeconds, int? holdMs, string warning)
+    [InlineData(15, "for up to 70 s more")]
+    [InlineData(150, "host1 does not count as fenced yet")]
+    public void A_confirmation_is_not_done_before_its_event_and_says_how_long_it_waits(int silentSeconds, string wait)
     {
         var status = After($"power off host1\nafter {silentSeconds} s").Status;
-        status = status with { Topology = status.Topology with { Timing = status.Topology.Timing with { HoldMs = holdMs } } };
 
         var plan = new ActionPlanner(new(OperationKind.ConfirmFenced, Target: "host1"), status).Plan().Value!;
-        Assert.Matches(warning, string.Concat(plan.Findings(status)));
+        Assert.Contains(wait, plan.WaitsFor(status)?.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

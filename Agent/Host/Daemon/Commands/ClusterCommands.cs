@@ -101,16 +101,9 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
         result ??= commands.ConfirmFenced(command);
         if (!result.Ok)
             return new ControlResponse(false, Error: result.Error);
-        var warning = HoldWarning(target, [own, .. peers.Reports]);
-        return new ControlResponse(true, $"Confirmed that {target} is off. status shows the result.\n", Note: warning);
-    }
-
-    private string? HoldWarning(string? node, IReadOnlyList<NodeReport> reports)
-    {
-        if (node is null || status.Topology is not { } topology)
-            return null;
-        var view = ClusterView.Of(MemberStatus.Of(topology, reports));
-        return Holds.Warning(view, node) is { } warning ? $"warning: {warning}" : null;
+        var taker = peers.Reports.FirstOrDefault(report => report.Node == own.Membership.Coordinator) ?? own;
+        var wait = Holds.ConfirmationWait([taker], target);
+        return new ControlResponse(true, $"Confirmed that {target} is off. {wait?.ToString() ?? "status shows the result."}\n");
     }
 
     private ControlResponse CleanupOn(IReadOnlyList<string> nodes, AgentCommand command, List<string> done, IReadOnlyList<string> silent)

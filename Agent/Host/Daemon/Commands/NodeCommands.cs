@@ -1,3 +1,4 @@
+using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Health;
@@ -15,7 +16,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 /// <summary>Checks an operator's command, from the portal or the command line, and passes it to the part that carries it out.</summary>
 internal sealed class NodeCommands(
     AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, FlapWatch flaps, HealthPart health,
-    VipDelivery delivery, TimeProvider time)
+    VipDelivery delivery, DaemonParts host)
 {
     private volatile Drill _drill = Drill.None;
 
@@ -26,11 +27,11 @@ internal sealed class NodeCommands(
 
     public static Task<CommandResult> DescribeAsync(AgentCommand command) => InstalledAgents.DescribeAsync(command.Agent);
 
-    public Task<CommandResult> RunCheckAsync(AgentCommand command) => CheckNow.RunAsync(memory.Topology, command, time);
+    public Task<CommandResult> RunCheckAsync(AgentCommand command) => CheckNow.RunAsync(memory.Topology, command, host.Time);
 
     /// <summary>Ends before the relay gives up, so that a silent server is not taken for a silent node.</summary>
     public CommandResult RunCheckForMember(AgentCommand command) =>
-        CheckNow.RunAsync(memory.Topology, command, time, longestMs: 3_000).GetAwaiter().GetResult();
+        CheckNow.RunAsync(memory.Topology, command, host.Time, longestMs: 3_000).GetAwaiter().GetResult();
 
     public Task<CommandResult> SelfTestAsync(AgentCommand command) =>
         director.SelfTestAsync(command.Service, command.Target, health.Traffic);
@@ -67,17 +68,32 @@ internal sealed class NodeCommands(
     public CommandResult Move(AgentCommand command) =>
         NoCoordinator(command, mayBeRemoved: false) ?? Act(command, new MoveRequested(command.Group ?? "", command.Target));
 
-    public CommandResult ConfirmFenced(AgentCommand command) => Hears(board.Latest, command.Target)
-        ? CommandResult.Refused($"{command.Target} is not off: {Node} receives its heartbeats.")
-        : OnNode(command, new NodeFenced(command.Target ?? ""));
+    /// <summary>Probes the VIPs first. The core decides when the confirmation takes effect, and an event tells of that.</summary>
+    public CommandResult ConfirmFenced(AgentCommand command)
+    {
+        var target = command.Target ?? "";
+        if (Hears(board.Latest, target))
+            return CommandResult.Refused($"{target} is not off: {Node} receives its heartbeats.");
+        if (AnsweredVip(target) is { } vip)
+            return CommandResult.Refused($"{target} is not off: it answers for {vip}. Restore its heartbeats, or power it off.");
+        return OnNode(command, new ConfirmedOff(target));
+    }
 
     public void GiveUp(IReadOnlyList<string> lost) => loop.Current?.Post(new VotersLost(lost));
+
+    private IPAddress? AnsweredVip(string target)
+    {
+        if (!host.ProbesVips || memory.Topology is not { } topology || board.Latest is not { } report)
+            return null;
+        var isKnown = AwaitsRemoved(report, target) || report.Peers.Any(peer => peer.Node == target);
+        return isKnown ? new NodeProbe(Node, host.Kernel).VipOf(target, topology, report) : null;
+    }
 
     private CommandResult OnNode(AgentCommand command, NodeInput input)
     {
         if (command.Target is null || command.Target == Node)
             return CommandResult.Refused($"{Node} is the coordinator. Name a different node.");
-        if (NoCoordinator(command, mayBeRemoved: input is NodeFenced) is { } refusal)
+        if (NoCoordinator(command, mayBeRemoved: input is ConfirmedOff) is { } refusal)
             return refusal;
         // Nobody cuts itself off: who coordinates is cut off by the best of the others, who are all asked.
         if (input is FenceRequested && board.Latest?.Membership.Coordinator is var best && best != Node && best != command.Target)
