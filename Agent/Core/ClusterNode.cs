@@ -248,6 +248,7 @@ public sealed partial class ClusterNode
             case StandbyChanged standby: SetStandby(standby); break;
             case MoveRequested move: RequestMove(move.Group, move.Target); break;
             case VotersLost lost: Recover(lost.Nodes); break;
+            case ConfirmedOff or PeerProbed: _confirmations.Take(input); break;
             default: break;
         }
     }
@@ -272,9 +273,8 @@ public sealed partial class ClusterNode
                 _unneededMargin = filter.IsComplete ? LeaseMath.TimerAllowance : TimeSpan.Zero;
                 break;
             case FilterExpired: LoseLease(StopReason.FilterExpired); break;
-            case StandbyChanged or MoveRequested or VotersLost: TakeCommand(input); break;
+            case StandbyChanged or MoveRequested or VotersLost or ConfirmedOff or PeerProbed: TakeCommand(input); break;
             case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
-            case ConfirmedOff or PeerProbed: _confirmations.Take(input); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
             case LongestStopChanged stop:
                 _step.Changed |= _self.LongestStop != stop.Longest;

@@ -35,7 +35,7 @@ internal sealed record TrackedInstance(string Name)
 
     private static TrackedInstance Of(Statement instance, List<Statement> blocks)
     {
-        var group = blocks.Find(block => block.Name == "vrrp_sync_group" && Members(block).Contains(instance.Value));
+        var group = blocks.Find(block => block.Name == "vrrp_sync_group" && HasMember(block, instance.Value));
         List<Statement> lines = [.. instance.Block, .. group?.Block ?? []];
         var link = instance.Find("interface")?.Value;
         var devices = Entries(lines, "virtual_ipaddress", "virtual_ipaddress_excluded").Select(vip => WordAfter(vip, "dev"));
@@ -53,8 +53,8 @@ internal sealed record TrackedInstance(string Name)
         };
     }
 
-    private static IEnumerable<string> Members(Statement group) =>
-        Entries(group.Block, "group").SelectMany(entry => entry.Words).Select(word => word.Text);
+    private static bool HasMember(Statement group, string instance) =>
+        Entries(group.Block, "group").SelectMany(entry => entry.Words).Any(word => word.Text == instance);
 
     private static IEnumerable<Statement> Entries(List<Statement> lines, params string[] lists) =>
         lines.Where(line => lists.Contains(line.Name, StringComparer.Ordinal)).SelectMany(line => line.Block);

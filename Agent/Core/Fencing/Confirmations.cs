@@ -19,7 +19,7 @@ internal sealed class Confirmations(
     /// <summary>By node: when the operator gave the confirmation that has not taken effect yet.</summary>
     private readonly SortedDictionary<int, Instant> _pending = [];
 
-    /// <summary>By node: the latest end of a grant to it that another member has reported.</summary>
+    /// <summary>By node: the latest end of a grant to it that another member has reported since it fell silent.</summary>
     private readonly Instant?[] _grantedUntil = new Instant?[Roster.Capacity];
 
     /// <summary>By node: the topology when it was last heard. It may not know of a later one.</summary>
@@ -56,6 +56,7 @@ internal sealed class Confirmations(
         foreach (var member in peers.Up)
         {
             _topologyOf[member] = cluster.Topology;
+            _grantedUntil[member] = null;
             foreach (var grant in peers[member].Last!.OpenGrants)
                 NoteGrant(grant.Node, peers[member].ReceivedAt + LeaseMath.OnAnotherClock(grant.Remaining));
         }
@@ -88,7 +89,7 @@ internal sealed class Confirmations(
 
     private void NoteGrant(int node, Instant until)
     {
-        if (node >= 0)
+        if (node >= 0 && !peers.Up.Contains(node))
             _grantedUntil[node] = Instant.Max(_grantedUntil[node] ?? Instant.Past, until);
     }
 

@@ -11,6 +11,7 @@ namespace ClusterPortal.Agent.Host.Tests.CutOver;
 public sealed class WatchTests(ITestOutputHelper output) : IDisposable
 {
     private const string Password = "hunter2x";
+    private const string Unread = "the state of the previous software has not been read";
 
     private readonly UnequalPair _pair = new(output);
     private readonly HashSet<string> _seen = [];
@@ -241,7 +242,7 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
     private ClusterView? Look()
     {
         var reports = _pair.Network.Hosts.Select(_pair.TryReport).OfType<NodeReport>().Where(Watching.HasWatch).ToList();
-        if (reports.Count < 2 || reports.Exists(report => report.CutOver!.Watch!.Fault?.EndsWith("has not been read") == true))
+        if (reports.Count < 2 || reports.Exists(report => report.CutOver!.Watch!.Fault == Unread))
             return null;
         var view = ClusterView.Of(MemberStatus.Of(Topology, reports) with { SeenFrom = null });
         _seen.UnionWith(view.Problems.Where(one => one.Severity > ProblemSeverity.Info).Select(one => one.Code));

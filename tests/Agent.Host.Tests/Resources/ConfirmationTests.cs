@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Host.Tests.Conditions;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 
@@ -114,7 +115,7 @@ public sealed class ConfirmationTests(ITestOutputHelper output) : IDisposable
         foreach (var host in _hosts.Network.Hosts)
             File.WriteAllText(_hosts.Own(host, "host"), $"{host}");
         _hosts.StartAll(topology);
-        _hosts.Until(() => _hosts.TryReport(2)?.Groups is [{ RunningPeer: "a" }], "the group does not start on a");
+        _hosts.Until(() => _hosts.TryReport(1)?.Groups is [{ State: GroupState.Started }], "the group does not start on a");
     }
 
     private string Say(int host, string line, int? exitCode)

@@ -263,7 +263,7 @@ public sealed class RealCluster : IAsyncDisposable
     private ClusterTopology Declare() => new()
     {
         Name = Name,
-        Timing = new Timing { KeepaliveMs = 400, WarntimeMs = 1_500, DeadtimeMs = 4_000, InitdeadMs = 4_000 },
+        Timing = new Timing { KeepaliveMs = 400, WarntimeMs = 1_500, DeadtimeMs = 4_000, InitdeadMs = 4_000, HoldMs = 5_000 },
         Nodes = [Node("a", 1, NodeRole.Director), Node("b", 2, NodeRole.Director), Node("c", 3, NodeRole.Member)],
         Paths = [new HeartbeatPath { Name = "direct", Kind = PathKind.Unicast, Interface = "eth1" }],
         Groups =

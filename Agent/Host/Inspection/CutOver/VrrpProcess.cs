@@ -26,8 +26,9 @@ internal sealed record VrrpProcess(int Id, int Parent, string Key, bool IsStoppe
             var sleeps = File.ReadLines($"{folder}/status").First(line => line.StartsWith(SleepsLabel, StringComparison.Ordinal));
             var sockets = VrrpSockets($"{folder}/net/raw").Concat(VrrpSockets($"{folder}/net/raw6"));
             var open = Directory.EnumerateFileSystemEntries($"{folder}/fd").Select(descriptor => new FileInfo(descriptor).LinkTarget);
+            var hasSocket = open.Intersect(sockets, StringComparer.Ordinal).Any();
             return new(child.Id, child.Parent, Key: $"{boot} {child.Id} {fields[StartTimeField]}", IsStopped: fields[0] is "T" or "t",
-                long.Parse(sleeps[SleepsLabel.Length..], CultureInfo.InvariantCulture), open.Intersect(sockets).Any());
+                long.Parse(sleeps[SleepsLabel.Length..], CultureInfo.InvariantCulture), hasSocket);
         }
         catch (IOException)
         {
