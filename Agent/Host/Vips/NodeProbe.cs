@@ -28,16 +28,9 @@ internal sealed class NodeProbe(string node, IKernel kernel)
         {
             var vips = VipsFor(silent, topology, own);
             var places = ServiceAddresses.ResolveAhead(vips.ConvertAll(vip => vip with { VirtualMac = null }), kernel)
-                .Where(place => place.State == LinkState.Up).Select(place => place.Address!).Where(place => !RouteClaims.IsRouted(place));
-            var virtualMacs = vips.Where(vip => vip.VirtualMac is not null).Select(vip => PhysicalAddress.Parse(vip.VirtualMac!.Address))
-                .ToHashSet();
-            // Linux's proxy ARP ignores these probes, because they name no sender.
-            var answered = from answer in AddressProbe.Run(kernel, places, own: [])
-                           from hardware in answer.Value?.Split(", ").Select(PhysicalAddress.Parse) ?? []
-                           select (Vip: answer.Key, Hardware: hardware);
-            return answered.DistinctBy(one => (one.Vip.Interface, one.Hardware))
-                .Where(one => virtualMacs.Contains(one.Hardware) || BelongsTo(silent, one.Hardware, one.Vip, topology))
-                .Select(one => one.Vip.Address).FirstOrDefault();
+                .Where(place => place.State == LinkState.Up).Select(place => place.Address!).Where(place => !RouteClaims.IsRouted(place))
+                .ToList();
+            return AnsweredByVirtualMac(vips, places) ?? AnsweredBy(silent, places, topology);
         }
         catch (KernelException)
         {
@@ -61,6 +54,26 @@ internal sealed class NodeProbe(string node, IKernel kernel)
         var hosts = new ServerNodes(topology);
         var servers = topology.VirtualServices.SelectMany(service => service.RealServers).Where(server => hosts.Of(server) == one.Name);
         return Claimants.Parse([.. one.Addresses.Select(a => a.Address), .. servers.Select(server => server.Address)]);
+    }
+
+    /// <summary>Only a node answers from a virtual MAC. <see cref="AddressProbe"/> would take it for this host's own device.</summary>
+    private IPAddress? AnsweredByVirtualMac(List<IpResource> vips, List<InterfaceAddress> places)
+    {
+        var macs = vips.Where(vip => vip.VirtualMac is not null)
+            .ToLookup(vip => IPAddress.Parse(vip.Address), vip => PhysicalAddress.Parse(vip.VirtualMac!.Address));
+        var answers = places.Where(place => macs.Contains(place.Address)).GroupBy(place => place.Interface, StringComparer.Ordinal)
+            .SelectMany(link => _claimants.Ask(link.Key, [.. link.Select(place => place.Address)]));
+        return answers.FirstOrDefault(answer => answer.Intersect(macs[answer.Key]).Any())?.Key;
+    }
+
+    /// <summary>Linux's proxy ARP ignores these probes, because they name no sender.</summary>
+    private IPAddress? AnsweredBy(string silent, List<InterfaceAddress> places, ClusterTopology topology)
+    {
+        var answered = from answer in AddressProbe.Run(kernel, places, own: [])
+                       from hardware in answer.Value?.Split(", ").Select(PhysicalAddress.Parse) ?? []
+                       select (Vip: answer.Key, Hardware: hardware);
+        return answered.DistinctBy(one => (one.Vip.Interface, one.Hardware))
+            .Where(one => BelongsTo(silent, one.Hardware, one.Vip, topology)).Select(one => one.Vip.Address).FirstOrDefault();
     }
 
     /// <summary>Where the topology names no address of the node on this link, a host that is nobody else is taken for it.</summary>
