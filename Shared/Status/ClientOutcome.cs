@@ -42,11 +42,17 @@ public sealed record ClientOutcome(ServedStatus Seen, int Addresses, ClusterProb
             .Where(problem => Hits(problem, seen, view)).MinBy(problem => problem.Code == ProblemCode.NotServed);
     }
 
+    /// <summary>A peer that runs without heartbeats may well serve the group, so only the tests can tell.</summary>
+    internal static bool MayBeServedByUnheardPeer(ClusterView view, ClusterProblem down, ServedStatus? seen) =>
+        seen is { State: not ServedState.NotServed }
+        && view.Problems.Any(cause => cause.Code == NodeWarning.PeerUnheard && down.Causes.Contains(cause.Key, StringComparer.Ordinal));
+
     /// <summary>A problem of a group or node may concern only some of its VIPs.</summary>
     private static bool Hits(ClusterProblem problem, ServedStatus seen, ClusterView view) => problem.Code switch
     {
         ProblemCode.NotServed => seen.State == ServedState.NotServed,
-        ProblemCode.GroupDown or ProblemCode.GroupBlocked => view.OwnerOf(seen.Group) is null,
+        ProblemCode.GroupDown or ProblemCode.GroupBlocked => view.OwnerOf(seen.Group) is null
+            && !MayBeServedByUnheardPeer(view, problem, seen),
         ProblemCode.AddressNowhere or ProblemCode.NotAnnounced => seen.Address is { } vip && !view.AnnouncersOf(vip).Any(),
         ProblemCode.NotAttached => problem.Data.GetValueOrDefault("address") == seen.Address,
         NodeWarning.NoCarrier => problem.Data["warning"].Split([' ', ',']).Contains(seen.Address, StringComparer.Ordinal),

@@ -140,8 +140,7 @@ internal static class VerdictRules
     private static bool IsFeltByClients(ClusterProblem problem) => problem.Code == ProblemCode.PartlyServed;
 
     private static bool IsServedByUnheardPeer(ClusterView view, ClusterProblem down) =>
-        view.Served.OfGroup(down.Subject) is { State: ServedState.Served }
-        && view.Problems.Any(cause => cause.Code == NodeWarning.PeerUnheard && down.Causes.Contains(cause.Key, StringComparer.Ordinal));
+        ClientOutcome.MayBeServedByUnheardPeer(view, down, view.Served.OfGroup(down.Subject));
 
     private static string? Unanswered(ClusterView view, ClusterProblem problem) => view.Group(problem.Subject) is { IsWanted: true } group
         ? group.Addresses.FirstOrDefault(address => !view.HoldersOf(address).Any())

@@ -38,7 +38,7 @@ public sealed class ConfirmationTests(ITestOutputHelper output) : IDisposable
         _hosts.WaitForStatus(2, $"a is alive and answers for {AgentCluster.Vip}");
         _hosts.Until(() => _hosts.TryReport(2)?.Placement is [{ WaitingFor: "fencing", Remedies: [] }], "a remedy remains");
 
-        Assert.DoesNotMatch("confirm-fenced|no answer", Say(2, "status", exitCode: null));
+        Assert.DoesNotMatch("confirm-fenced|no answer|not-served", Say(2, "status", exitCode: null));
         Assert.Contains($"a is not off: it answers for {AgentCluster.Vip}", Say(2, "confirm-fenced a", exitCode: 1));
         Assert.Equal(["start 1"], Noted);
 
