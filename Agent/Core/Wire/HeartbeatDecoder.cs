@@ -62,9 +62,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var watchdog = (flags & HeartbeatFlags.Watchdog) != 0 ? WatchdogTimeout() : TimeSpan.Zero;
         var votes = Votes();
         var accepted = ReadView();
-        var proposed = (flags & HeartbeatFlags.SameView) != 0 ? accepted : ReadView();
-        if ((flags & HeartbeatFlags.SameView) == 0 && proposed == accepted)
-            _reader.Refuse(HeartbeatCodec.Malformed);
+        var proposed = (flags & HeartbeatFlags.SameView) != 0 ? accepted : ViewOtherThan(accepted);
         var (echoes, grants) = Fresh();
         var groups = Groups();
         var orders = Orders(groups);
@@ -109,6 +107,14 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Watchdogs = additions.Watchdogs,
             UnknownNodes = _nodes.Unknown,
         };
+    }
+
+    private View ViewOtherThan(View accepted)
+    {
+        var view = ReadView();
+        if (view == accepted)
+            _reader.Refuse(HeartbeatCodec.Malformed);
+        return view;
     }
 
     private TimeSpan WatchdogTimeout()
