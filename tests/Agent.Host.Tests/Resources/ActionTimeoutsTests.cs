@@ -44,12 +44,16 @@ public sealed class ActionTimeoutsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("timeout", "control-group", "1", ResourceCondition.Unknown)]
-    [InlineData("timeout", "control-group", "[not set]", ResourceCondition.Stopped)]
-    [InlineData("timeout", "mixed", "0", ResourceCondition.Stopped)]
-    [InlineData("timeout", "process", "3", ResourceCondition.Stopped)]
-    public void A_unit_that_systemd_has_given_up_is_not_stopped(string result, string mode, string tasks, ResourceCondition expected) =>
-        Assert.Equal(expected, SystemdUnit.Read($"ActiveState=failed\nResult={result}\nKillMode={mode}\nTasksCurrent={tasks}").Condition);
+    [InlineData("control-group", "/system.slice/app.service", "1", ResourceCondition.Unknown)]
+    [InlineData("mixed", "/system.slice/app.service", "[not set]", ResourceCondition.Unknown)]
+    [InlineData("control-group", "", "[not set]", ResourceCondition.Stopped)]
+    [InlineData("control-group", "/system.slice/app.service", "0", ResourceCondition.Stopped)]
+    [InlineData("process", "/system.slice/app.service", "3", ResourceCondition.Stopped)]
+    public void A_unit_that_systemd_has_given_up_is_not_stopped(string mode, string group, string tasks, ResourceCondition expected)
+    {
+        var shown = $"ActiveState=failed\nResult=timeout\nKillMode={mode}\nControlGroup={group}\nTasksCurrent={tasks}";
+        Assert.Equal(expected, SystemdUnit.Read(shown).Condition);
+    }
 
     [Fact]
     public void An_OCF_agent_and_its_role_get_the_advice_unless_a_timeout_is_set()

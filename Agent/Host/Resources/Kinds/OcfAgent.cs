@@ -139,6 +139,9 @@ internal static class OcfAgent
         // Its debug lines would be quoted as the reason of a failure. Agents in Python take any value, even 0, as a request for them.
         if (resource.Type == "pgsqlms")
             environment["HA_debug"] = "0";
+        // Otherwise pg_ctl would give up on the replay in a promotion after 60 s, whatever time the action has.
+        if (resource.Type == "pgsqlms" && verb == "promote")
+            environment["PGCTLTIMEOUT"] = Overrun.Longest.TotalSeconds.ToString(CultureInfo.InvariantCulture);
         foreach (var (name, value) in resource.Parameters)
             environment["OCF_RESKEY_" + name] = value;
         return environment;

@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Host.Resources.Kinds;
 /// <summary>A systemd unit, by systemctl(1). It is never enabled: the cluster starts it, not the boot.</summary>
 internal static class SystemdUnit
 {
-    private const string Properties = "--property=ActiveState,SubState,Result,UnitFileState,Job,KillMode,TasksCurrent";
+    private const string Properties = "--property=ActiveState,SubState,Result,UnitFileState,Job,KillMode,ControlGroup,TasksCurrent";
 
     private static readonly string[] Types =
         [".service", ".socket", ".target", ".mount", ".automount", ".swap", ".timer", ".path", ".slice"];
@@ -60,10 +60,13 @@ internal static class SystemdUnit
         return word with { InTransition = properties.GetValueOrDefault("Job") is not (null or "" or "0") };
     }
 
-    /// <summary>They hang in the kernel, or the unit has SendSIGKILL=no. The other kill modes leave processes on purpose.</summary>
+    /// <summary>
+    /// They hang in the kernel, or the unit has SendSIGKILL=no; the other kill modes leave processes on purpose. systemd keeps a control
+    /// group that is not empty, but counts its tasks only with the pids controller.
+    /// </summary>
     private static bool HasSurvivors(Dictionary<string, string> properties) =>
         properties.GetValueOrDefault("KillMode") is "control-group" or "mixed"
-        && int.TryParse(properties.GetValueOrDefault("TasksCurrent"), provider: null, out var tasks) && tasks > 0;
+        && properties.GetValueOrDefault("ControlGroup") is { Length: > 0 } && properties.GetValueOrDefault("TasksCurrent") != "0";
 
     /// <summary>
     /// At a shutdown every unit has a stop job already. That of a unit which the agent's own comes after, such as a mount or an iSCSI
