@@ -1,7 +1,3 @@
-using System.Globalization;
-using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Resources.Kinds;
-
 namespace ClusterPortal.Agent.Host.Resources.Databases;
 
 /// <summary>
@@ -27,39 +23,14 @@ internal sealed class PostgresRecovery(PostgresServer server)
         var hasProgressed = false;
         foreach (var process in server.Processes.Titled("startup", "checkpointer"))
         {
-            var folder = string.Create(CultureInfo.InvariantCulture, $"/proc/{process}");
-            var bytes = BytesMovedBy(folder);
+            var files = new ProcessFiles(process);
+            var bytes = files.BytesMoved();
             hasProgressed |= bytes >= _bytes.GetValueOrDefault(process) + LeastBytes;
             _bytes[process] = bytes;
-            foreach (var file in FilesOf(folder))
+            foreach (var file in files.OpenPaths())
                 hasProgressed |= _seenFiles.Add(file);
         }
 
         return hasProgressed;
-    }
-
-    private static ulong BytesMovedBy(string process)
-    {
-        ulong bytes = 0;
-        foreach (var line in (PromotableCopies.Read(process + "/io") ?? "").Split('\n'))
-        {
-            if (line.Split(": ") is ["rchar" or "wchar", var count])
-                bytes += CopyState.Number(count);
-        }
-
-        return bytes;
-    }
-
-    private static List<string> FilesOf(string process)
-    {
-        try
-        {
-            var targets = new DirectoryInfo(process + "/fd").EnumerateFileSystemInfos().Select(descriptor => descriptor.LinkTarget);
-            return [.. targets.OfType<string>().Where(Path.IsPathRooted)];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return []; // the process has ended this moment
-        }
     }
 }

@@ -21,13 +21,13 @@ internal static class RecoveryOverrun
 
     private static Func<bool> Loading(RedisServer server)
     {
-        string? before = null;
+        ulong before = 0;
         return () =>
         {
-            if (server.LoadedBytes() is not { } loaded || loaded == before)
-                return false;
+            var loaded = server.LoadedBytes();
+            var hasMoved = loaded != before;
             before = loaded;
-            return true;
+            return hasMoved;
         };
     }
 }

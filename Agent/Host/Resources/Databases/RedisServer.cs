@@ -30,11 +30,14 @@ internal sealed class RedisServer(OcfResource clone)
 
     private string RunFolder => Parameter("rundir", "/var/run/redis");
 
+    private string PidFile => Path.Combine(RunFolder, Parameter("pidfile_name", "redis-server.pid"));
+
+    private int? Process => int.TryParse(PromotableCopies.Read(PidFile), provider: null, out var process) ? process : null;
+
     public CopyReading? Read() => Parse(Query(Patience).Output) is { } reading ? reading with { WriteRefusal = TryWrite() } : null;
 
-    /// <summary>How much of its files it has read. Null: it is not loading them, or does not answer.</summary>
-    public string? LoadedBytes() =>
-        Fields(Send("info persistence\n", Patience).Output.Split('\n', StringSplitOptions.TrimEntries), ':')("loading_loaded_bytes");
+    /// <summary>How far it has read the files that it is loading; 0: there are none. It is too slow to answer meanwhile.</summary>
+    public ulong LoadedBytes() => Process is { } process && Runs(process) ? new ProcessFiles(process).ReadOffsets() : 0;
 
     /// <inheritdoc cref="IDatabase.Ask"/>
     public ServerAnswer Ask(TimeSpan longest) => AnswerOf(Query(longest));
@@ -54,8 +57,7 @@ internal sealed class RedisServer(OcfResource clone)
     /// <inheritdoc cref="IDatabase.Kill"/>
     public bool Kill()
     {
-        var file = Path.Combine(RunFolder, Parameter("pidfile_name", "redis-server.pid"));
-        if (!int.TryParse(PromotableCopies.Read(file), provider: null, out var process) || !Runs(process))
+        if (Process is not { } process || !Runs(process))
             return false;
         ProcessSignal.Send(process, Signal.Kill);
         return Polling.Until(() => !Runs(process), Patience, TimeSpan.FromMilliseconds(50));
