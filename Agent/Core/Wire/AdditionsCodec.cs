@@ -106,20 +106,29 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.Fenced: read.Fenced = FenceCodec.Read(ref reader, ref nodes, end); break;
             case HeartbeatAdditions.Polls: read.Polls = nodes.Nodes(ref reader); break;
             case HeartbeatAdditions.Boot: read.Boot = (uint)reader.Number(uint.MaxValue); break;
-            case HeartbeatAdditions.Conditions: GroupDetailsCodec.ReadConditions(ref reader, groups, end); break;
-            case HeartbeatAdditions.Migrations: GroupDetailsCodec.ReadMigrations(ref reader, groups, end); break;
             case HeartbeatAdditions.Replicas: read.Replicas = ReplicaCodec.Read(ref reader, end); break;
-            case HeartbeatAdditions.Probes: GroupDetailsCodec.ReadProbes(ref reader, groups, end); break;
             case HeartbeatAdditions.Release: ReadRelease(ref reader, ref read); break;
-            case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
             case HeartbeatAdditions.ReplicaData: read.Replicas = ReplicaDataCodec.Read(ref reader, read.Replicas, end); break;
             case HeartbeatAdditions.Watchdogs: read.Watchdogs = WatchdogCodec.Read(ref reader, end); break;
-            case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
-            case HeartbeatAdditions.Edits: GroupDetailsCodec.ReadEdits(ref reader, groups, end); break;
             case HeartbeatAdditions.Attributes: read.Attributes = AttributeCodec.Read(ref reader); break;
-            case HeartbeatAdditions.Links: GroupDetailsCodec.ReadLinks(ref reader, groups, end); break;
             case HeartbeatAdditions.LongestStop: read.LongestStop = reader.Duration(); break;
             case HeartbeatAdditions.CommitDefault: read.Attributes = AttributeCodec.ReadCommitDefault(ref reader, read.Attributes); break;
+            default: ReadGroupDetails(ref reader, ref nodes, groups, tag, end); break;
+        }
+    }
+
+    /// <summary>An unknown addition is skipped.</summary>
+    private static void ReadGroupDetails(ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups, byte tag, int end)
+    {
+        switch (tag)
+        {
+            case HeartbeatAdditions.Conditions: GroupDetailsCodec.ReadConditions(ref reader, groups, end); break;
+            case HeartbeatAdditions.Migrations: GroupDetailsCodec.ReadMigrations(ref reader, groups, end); break;
+            case HeartbeatAdditions.Probes: GroupDetailsCodec.ReadProbes(ref reader, groups, end); break;
+            case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
+            case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
+            case HeartbeatAdditions.Edits: GroupDetailsCodec.ReadEdits(ref reader, groups, end); break;
+            case HeartbeatAdditions.Links: GroupDetailsCodec.ReadLinks(ref reader, groups, end); break;
             default: reader.Take(end - reader.Position); break;
         }
     }
