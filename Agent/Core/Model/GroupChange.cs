@@ -43,7 +43,7 @@ public abstract record GroupChange
     /// <param name="Interrupts">The restart that it has overtaken.</param>
     public sealed record Resize(int To, Restart? Interrupts = null) : GroupChange
     {
-        /// <summary>The resources are first put into this order, by their present positions. Only if no other change is under way.</summary>
+        /// <summary>The resources first take this order, by their present positions. No other change may be under way.</summary>
         public IReadOnlyList<int>? Order { get; init; }
     }
 }
