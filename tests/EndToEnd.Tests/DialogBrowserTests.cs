@@ -9,6 +9,16 @@ namespace ClusterPortal.EndToEnd.Tests;
 [Trait("Suite", "extended")]
 public sealed class DialogBrowserTests
 {
+    /// <summary>A value that the portal writes into a field arrives late, and overwrites the keys typed since.</summary>
+    private const string CountWrites = """
+        {
+          window.writes = 0;
+          const { get, set } = Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, 'value');
+          const field = document.querySelector('dialog[open] [name=clusters]');
+          Object.defineProperty(field, 'value', { get, set(text) { window.writes++; set.call(this, text); } });
+        }
+        """;
+
     [Fact]
     public async Task A_dialog_saves_the_field_that_has_the_focus()
     {
@@ -23,8 +33,10 @@ public sealed class DialogBrowserTests
         await EditAsync();
         await dialog.Locator("select").SelectOptionAsync(Roles.Admin);
         await dialog.Locator("[name=clusters]").SelectTextAsync();
+        await page.EvaluateAsync(CountWrites);
         await page.Keyboard.TypeAsync("site3");
         Assert.StartsWith("user li admin site3 ", await SaveAsync(), StringComparison.Ordinal);
+        Assert.Equal(0, await page.EvaluateAsync<int>("window.writes"));
 
         await EditAsync();
         await dialog.Locator("[name=clusters]").SelectTextAsync();
