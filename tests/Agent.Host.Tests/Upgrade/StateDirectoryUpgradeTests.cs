@@ -250,7 +250,12 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
             ["/problems/data/group", "/problems/data/condition", "/problems/data/address", "/problems/data/observers"];
     }
 
-    public sealed class SeventhRelease() : SinceFourth(Release.Seventh);
+    public sealed class SeventhRelease() : SinceFourth(Release.Seventh)
+    {
+        /// <value>Its ping of the VIP was failing, and so was a condition of node c, which this test does not start.</value>
+        protected override string[] Situational =>
+            ["/problems/data/group", "/problems/data/condition", "/problems/data/address", "/problems/data/observers"];
+    }
 
     public abstract class SinceFourth(Release recorded) : SinceThird(recorded)
     {
