@@ -55,13 +55,14 @@ internal sealed class CommitPolicy(string node)
     public CommitDecision OfPrimary(CopyComparison copies, CopyReading own, TimeSpan? patience, bool hasLostVip, Instant now)
     {
         _standbys.Take(own, copies.Nodes, now);
-        if (hasLostVip)
-            _standbys.ExcuseSilence();
         var isMarked = copies.IsAlone(node);
+        var mayGoAlone = isMarked || !hasLostVip;
+        if (!mayGoAlone)
+            _standbys.ExcuseSilence();
         if (patience is null && !isMarked && _stage == Stage.Synchronous)
             return new(IsAlone: false);
 
-        if (patience is { } longest && !hasLostVip && HasNoStandby(copies, longest, now))
+        if (patience is { } longest && mayGoAlone && HasNoStandby(copies, longest, now))
         {
             _stage = Stage.Alone;
             return new(IsAlone: true, own.IsSynchronous ? Due(SettingChange.Clear, now) : SettingChange.None);

@@ -15,6 +15,10 @@ public static class CopyAttributes
     /// <summary>Like Pacemaker's ban, it lasts until an operator deletes it.</summary>
     public static AttributeKey BanKey(string clone, string node) => new(AttributeScope.Permanent, node, "banned-" + clone);
 
+    /// <summary>It is set once an omitted commitAlone counts as true.</summary>
+    internal static AttributeKey CommitAloneKey(string clone) =>
+        new(AttributeScope.Cluster, "", $"{AttributeKey.ReservedPrefix}commit-alone-{clone}");
+
     /// <summary>As in Pacemaker, a transient score hides a permanent one.</summary>
     public static int? ScoreIn(AttributeTable table, string clone, string node) =>
         ParseScore(

@@ -207,6 +207,8 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
 
     internal bool IsAlone(string node) => Record is { IsAlone: true } && Record.Node == node;
 
+    internal bool IsRunning(string node) => StateOf(node) is { Role: not CopyRole.Stopped, Failed: false };
+
     internal bool IsStopping(string node) => StateOf(node).Wants == CopyAction.Stop;
 
     internal CopyMark MarkOf(string node) => CopyMark.In(table, clone, node);

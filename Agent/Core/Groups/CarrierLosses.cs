@@ -16,6 +16,9 @@ internal sealed class CarrierLosses(
     /// <summary>A port that renegotiates its link is back sooner.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
+    /// <summary>A database that moves after this serves only reads until an operator has rebuilt the copy here.</summary>
+    private static readonly TimeSpan PatienceWithoutCommits = TimeSpan.FromSeconds(30);
+
     private readonly List<Loss> _pending = [];
     private readonly List<CarrierLost> _failed = [];
 
@@ -37,7 +40,8 @@ internal sealed class CarrierLosses(
     {
         if (_pending.Exists(loss => loss.Report.Interface == lost.Interface && loss.Group == lost.Failure.Group))
             return;
-        _pending.Add(new Loss(lost, step.Now, peers.Sent.Next));
+        var mustStay = cluster.Group(lost.Failure.Group) is { } declared && successors.HaveOnlyStaleCopies(declared);
+        _pending.Add(new Loss(lost, step.Now, peers.Sent.Next, mustStay));
         step.Changed = true;
     }
 
@@ -52,6 +56,8 @@ internal sealed class CarrierLosses(
     public void Advance()
     {
         NextDeadline = Instant.Never;
+        if (_failed.Count > 0) // a cleanup, an edit or a new start ends a failure too
+            _failed.RemoveAll(lost => groups.Find(lost.Failure.Group) is not { Failures.Count: > 0 });
         for (var i = _pending.Count - 1; i >= 0; i--)
         {
             if (Settle(_pending[i]))
@@ -66,7 +72,8 @@ internal sealed class CarrierLosses(
             return true;
         if (group.Resources.All(resource => resource.Name != loss.Report.Failure.Resource))
             return true;
-        var moveAt = HasBetterNode(declared, loss) ? loss.Since + Patience : Instant.Never;
+        var patience = successors.CouldNotCommit(declared) ? PatienceWithoutCommits : Patience;
+        var moveAt = HasBetterNode(declared, loss) ? loss.Since + patience : Instant.Never;
         var dueAt = Instant.Min(moveAt, UnheardTakeoverAt(declared, loss));
         if (dueAt > step.Now || group.Phase is not (GroupPhase.Running or GroupPhase.Blocked))
         {
@@ -93,10 +100,11 @@ internal sealed class CarrierLosses(
         return heardAt > loss.Since ? heardAt + wait + cluster.Keepalive : loss.Since + wait;
     }
 
-    private bool HasBetterNode(Group declared, Loss loss) => successors.AnyFor(declared, loss.Sequence);
+    private bool HasBetterNode(Group declared, Loss loss) => !loss.MustStay && successors.AnyFor(declared, loss.Sequence);
 
     /// <param name="Sequence">A peer's report is newer than the loss if it echoes this packet.</param>
-    private sealed record Loss(CarrierLost Report, Instant Since, ulong Sequence)
+    /// <param name="MustStay">No other copy of the group's database was current when the carrier went.</param>
+    private sealed record Loss(CarrierLost Report, Instant Since, ulong Sequence, bool MustStay)
     {
         public string Group => Report.Failure.Group;
     }

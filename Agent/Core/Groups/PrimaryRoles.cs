@@ -29,6 +29,8 @@ internal sealed class PrimaryRoles(ClusterConfig cluster, LocalGroups groups, Ca
             {
                 if (MustYield(group, declared, role))
                     troubles[role.Of] = RoleTrouble.Yields;
+                else if (group.Phase is GroupPhase.Failed && successors.AnyStarts(declared))
+                    troubles[role.Of] = RoleTrouble.StartsElsewhere;
                 else if (HasLostVip(group, declared))
                     troubles[role.Of] = RoleTrouble.LostVip;
             }
@@ -37,12 +39,17 @@ internal sealed class PrimaryRoles(ClusterConfig cluster, LocalGroups groups, Ca
         return troubles;
     }
 
-    /// <summary>A failure of the role itself is left to the copy's recovery, which keeps the rows that no standby has.</summary>
+    /// <summary>
+    /// A failure of the role itself is left to the copy's recovery, which keeps the rows that no standby has. An asynchronous primary
+    /// gives those up only if its VIP cannot run here.
+    /// </summary>
     private bool MustYield(LocalGroup group, Group declared, PrimaryResource role)
     {
         if (FailedResourceOf(group) is not { } failed)
             return false;
-        return (failed != role.Name || carriers.HasFailed(declared)) && successors.AnyFor(declared);
+        var lacksVip = carriers.HasFailed(declared) || declared.Resources.Any(one => one is IpResource && one.Name == failed);
+        var lacksService = failed != role.Name && successors.IsSynchronous(declared);
+        return (lacksVip || lacksService) && successors.AnyFor(declared);
     }
 
     /// <summary>Null: the group is not leaving this node for a failure.</summary>
@@ -53,11 +60,19 @@ internal sealed class PrimaryRoles(ClusterConfig cluster, LocalGroups groups, Ca
         return hasFailed && group.Phase is GroupPhase.Stopping ? failures.Resource : _abandoned.GetValueOrDefault(group.Name);
     }
 
-    /// <summary>A first start does not count, because a service between the role and the VIP may need commits.</summary>
-    private bool HasLostVip(LocalGroup group, Group declared)
+    private bool HasLostVip(LocalGroup group, Group declared) =>
+        IsInterrupted(group) || _abandoned.ContainsKey(group.Name) || carriers.IsCutOff(declared);
+
+    /// <summary>A start or restart of the role does not count, because a service between the role and the VIP may need commits.</summary>
+    private static bool IsInterrupted(LocalGroup group)
     {
-        var isInterrupted = group.Phase is GroupPhase.Stopping { Deferred: null } or GroupPhase.LeftRunning
-            or GroupPhase.Changing { Change: GroupChange.Restart or GroupChange.Resume };
-        return isInterrupted || _abandoned.ContainsKey(group.Name) || carriers.IsCutOff(declared);
+        if (group.Phase is not GroupPhase.Changing { Change: GroupChange.Restart restart })
+        {
+            return group.Phase is GroupPhase.Stopping { Deferred: null } or GroupPhase.LeftRunning
+                or GroupPhase.Changing { Change: GroupChange.Resume };
+        }
+
+        var restarting = group.Resources.Skip(restart.From).ToList();
+        return restarting.Exists(resource => resource is IpResource) && !restarting.Exists(resource => resource is PrimaryResource);
     }
 }

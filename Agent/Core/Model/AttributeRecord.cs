@@ -68,6 +68,9 @@ public enum RoleTrouble
 
     /// <summary>It has failed here for another resource than the role, and another node could run it.</summary>
     Yields,
+
+    /// <summary>It has failed here, and another node is starting it.</summary>
+    StartsElsewhere,
 }
 
 /// <summary>The attributes or the access to them have changed, or requests have ended.</summary>

@@ -16,7 +16,15 @@ internal sealed class CloneControl(LocalCopy copy)
         ? copy.Host.DeclaredStopTimeout
         : TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs);
 
-    private bool AwaitsSuccessor => copy.Now < copy.YieldsUntil && copy.Watch.Copies.Primary is null;
+    /// <value>The successor's group may have to start other resources before the role. Its own timeouts limit that.</value>
+    private bool AwaitsSuccessor
+    {
+        get
+        {
+            var isComing = copy.HasYielded && copy.Session.TroubleOf(copy.Clone.Name) == RoleTrouble.StartsElsewhere;
+            return copy.Watch.Copies.Primary is null && (copy.Now < copy.YieldsUntil || isComing);
+        }
+    }
 
     /// <summary>A primary that the cluster holds is left alone. Any other primary loses its role first.</summary>
     /// <param name="deadline">Of a recovery in place.</param>

@@ -29,7 +29,7 @@ internal sealed class CommitMode(ICopyHost host, AttributeSession session)
         }
     }
 
-    private AttributeKey Key => new(AttributeScope.Cluster, "", $"{AttributeKey.ReservedPrefix}commit-alone-{host.Clone.Name}");
+    private AttributeKey Key => CopyAttributes.CommitAloneKey(host.Clone.Name);
 
     private bool IsAdopted => session.Table.Find(Key) is not null;
 
@@ -42,6 +42,9 @@ internal sealed class CommitMode(ICopyHost host, AttributeSession session)
     public async Routine Settle(CopyComparison copies, CopyReading own)
     {
         if (host.CommitAlone is not null || IsAdopted || host.Database is not IDiskDatabase disk)
+            return;
+        // The switch begins with the mark, which would keep the standbys from taking over.
+        if (session.TroubleOf(host.Clone.Name) != RoleTrouble.None)
             return;
         var isAsynchronous = own is { IsPrimary: true, IsSynchronous: false } && copies.Nodes.Count > 1;
         if (!isAsynchronous || !session.AreAllUpgraded || session.Clock.Now < _retryAt)

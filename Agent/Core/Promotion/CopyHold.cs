@@ -8,7 +8,7 @@ internal sealed class CopyHold(string node)
 {
     private Finding? _finding;
 
-    /// <summary>The floor that this copy has last recorded as primary. Null: another copy has been promoted since.</summary>
+    /// <summary>The floor that this copy has last recorded as primary. Null: it has confirmed nothing, or has a successor.</summary>
     private LogPosition? _ownFloor;
 
     /// <summary>Its successor has begun below that floor, as after recover or accept-copy.</summary>
@@ -48,7 +48,8 @@ internal sealed class CopyHold(string node)
             _hasLostWrites = false;
         else if (_ownFloor is { } floor)
             _hasLostWrites = !record.Forks.Any(fork => fork.History == floor.History && fork.Offset >= floor.Offset);
-        _ownFloor = record.Node == node ? record.Floor : null;
+        var began = record.Forks is [.., var last] ? last.Offset : 0;
+        _ownFloor = record.Node == node && record.Floor.Offset > began ? record.Floor : null;
     }
 
     /// <summary>Before a start.</summary>

@@ -91,7 +91,7 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
 
     /// <summary>Before clients and standbys reach a new primary, the record names its history.</summary>
     public async Routine<bool> RecordPromotion() => host.Database is null || (await ReadPatiently() is { IsPrimary: true } reading
-        ? await session.Store(Track(Copies, reading, holdsRole: true))
+        ? await session.Store(Track(Copies, reading, holdsRole: true, hasLostVip: false))
         : Copies.Record is null);
 
     /// <summary>Makes the hold of a stopped copy that has diverged outlast this agent. The next look repeats a failed attempt.</summary>
@@ -150,7 +150,8 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
             Hold.Review(files, copies, reading);
         if (!runs)
             _tracker.Enter(PhaseWithoutReading(), Hold.Reading);
-        var writes = runs ? Track(copies, reading, holdsRole: state.Role == CopyRole.Primary) : [];
+        var hasLostVip = session.TroubleOf(host.Clone.Name) != RoleTrouble.None;
+        var writes = runs ? Track(copies, reading, holdsRole: state.Role == CopyRole.Primary, hasLostVip) : [];
         var isStored = await session.Store(writes.TakeWhile(_ => generation == _generation));
         if (isStored && generation == _generation)
             await ChangeSetting(copies.Nodes);
@@ -163,10 +164,10 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
             await NoteDivergence();
     }
 
-    private IReadOnlyList<AttributeValue> Track(CopyComparison copies, CopyReading? reading, bool holdsRole)
+    private IReadOnlyList<AttributeValue> Track(CopyComparison copies, CopyReading? reading, bool holdsRole, bool hasLostVip)
     {
         _tracker.Patience = Commits.Patience;
-        _tracker.HasLostVip = session.TroubleOf(host.Clone.Name) != RoleTrouble.None;
+        _tracker.HasLostVip = hasLostVip;
         return _tracker.Take(copies, reading, holdsRole, session.Clock.Now);
     }
 

@@ -34,13 +34,8 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     /// <summary>Like <see cref="Fence(ClusterTopology, string, Action{Sentence})"/>, but only a node that stays off counts.</summary>
     public void SwitchOff(ClusterTopology topology, string node, Action<Sentence?> done)
     {
-        if (!_underWay.TryAdd(node, new Request()))
-        {
-            done($"{node} is already being fenced");
-            return;
-        }
-
-        _workers.GetOrAdd(node, name => new Worker("fence " + name)).Post(() => Fence(LevelsThatKeepOff(topology, node), node, done));
+        if (_underWay.TryAdd(node, new Request()))
+            _workers.GetOrAdd(node, name => new Worker("fence " + name)).Post(() => Fence(LevelsThatKeepOff(topology, node), node, done));
     }
 
     /// <summary>Ends the delay and the retries of the current request, unless a device has already switched something off.</summary>
