@@ -25,12 +25,15 @@ public sealed class PausePageTests : Circuit
     }
 
     [Fact]
-    public void The_confirmation_warns_of_a_hold()
+    public void The_confirmation_says_how_long_it_waits_for_a_hold()
     {
-        Portal.Status = Samples.FailedOver().AsHypervisors();
+        Portal.Status = Samples.FailedOver().AsHypervisors().With("lvs-backup", report => report with
+        {
+            Peers = [.. report.Peers.Select(peer => peer.Node == "lvs-master" ? peer with { ConfirmationWaitMs = 75_000 } : peer)],
+        });
         var page = Render<NodePage>(p => p.Add(n => n.Cluster, "web-pair").Add(n => n.Node, "lvs-master"));
         page.FindAll("header button").Single(b => b.TextContent == "Confirm it is off…").Click();
-        Assert.Matches(@"may hold its services for up to \d+ s more", page.Find("dialog").TextContent);
+        Assert.Contains("takes effect in 75 s. Until then, lvs-master could still hold", page.Find("dialog").TextContent);
     }
 
     [Theory]

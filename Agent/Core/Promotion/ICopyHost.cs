@@ -13,7 +13,7 @@ public interface ICopyHost
     OcfResource Clone { get; }
 
     /// <value>As the topology shows it, without the OCF agent's advice.</value>
-    TimeSpan DeclaredStopTimeout => TimeSpan.FromMilliseconds(Clone.StopTimeoutMs);
+    TimeSpan DeclaredStopTimeout { get; }
 
     /// <value>Those that may run a copy.</value>
     IReadOnlyList<string> Nodes { get; }

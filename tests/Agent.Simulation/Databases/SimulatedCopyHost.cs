@@ -21,6 +21,8 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs);
 
+    public TimeSpan DeclaredStopTimeout => TimeSpan.FromMilliseconds(Clone.StopTimeoutMs);
+
     public bool? CommitAlone => Clone.CommitAlone;
 
     public TimeSpan Deadtime => TimeSpan.FromMilliseconds(cluster.Topology.Timing.DeadtimeMs);

@@ -173,6 +173,7 @@ public sealed class ReportedFaultTests
         ("It is compared with the other copies. CopyProblemTests shows that.", ["CopyReport: Asynchronous Alone CommitAlone"]),
         ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted", "CopyReport: Replicating NeededStandbys"]),
         ("The node has lost its lease, which is the fault. PauseTests shows how a hold is told.", ["GroupReport: HoldRemainingMs"]),
+        ("The node is lost, which is the fault. It only tells how long a confirmation would wait.", ["PeerReport: ConfirmationWaitMs"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),
         ("It concerns a failure that has not happened. Failover readiness lists it.", ["PlacementReport: Risk"]),
         ("It counts only while other software runs the cluster. WatchedClusterTests shows that.", ["CutOverReport: Watch"]),

@@ -16,6 +16,8 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
 
     public IReadOnlyList<string> Nodes => [around.Node];
 
+    public TimeSpan DeclaredStopTimeout => TimeSpan.FromMilliseconds(Clone.StopTimeoutMs);
+
     public bool? CommitAlone => false;
 
     public TimeSpan Deadtime => TimeSpan.Zero;
