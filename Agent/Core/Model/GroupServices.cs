@@ -26,10 +26,10 @@ internal static class GroupServices
             return [];
         return topology.Groups.Where(other => HasVip(other) && other.Constraints.Any(IsWithGroup));
 
+        static bool HasVip(Group one) => one.Resources.Any(resource => resource is IpResource);
+
         bool IsWithGroup(GroupConstraint constraint) => constraint.Kind == ConstraintKind.With && constraint.Group == group.Name;
     }
-
-    public static bool HasVip(Group group) => group.Resources.Any(resource => resource is IpResource);
 
     /// <summary>The groups with services among this one and those that do not run without it.</summary>
     public static IEnumerable<Group> StoppingWith(string group, ClusterTopology topology)

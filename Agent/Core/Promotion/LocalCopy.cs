@@ -81,7 +81,7 @@ internal sealed class LocalCopy
     /// <value>When a monitor last showed that a demotion has worked.</value>
     public Instant DemotedAt { get; private set; } = Instant.Past;
 
-    /// <value>After a failed recovery in place, or the loss of its VIP: until when its next start lets another copy's promotion go first.</value>
+    /// <value>After a failed recovery in place, or a yield: until when its next start lets another copy's promotion go first.</value>
     public Instant YieldsUntil { get; private set; } = Instant.Past;
 
     /// <value>It was stopped only so that another copy could be promoted. That is no failure, and its monitor starts it again.</value>

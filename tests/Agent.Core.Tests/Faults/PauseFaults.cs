@@ -20,7 +20,7 @@ internal static class PauseFaults
         new("A latecomer is fenced at once", "Membership/Latecomers.cs", "if (IsRecovering &&", "if (!FAULT && IsRecovering &&"),
         new("A fence request outlasts its node's return", "Fencing/Fencer.cs",
             "|| !attempt.IsForSilence", "|| FAULT || !attempt.IsForSilence"),
-        new("A carrier that all nodes lack stops a service", "Groups/CarrierLosses.cs",
+        new("A carrier that all nodes lack stops a service", "Groups/Successors.cs",
             "(report.LacksLink)", "(!FAULT && report.LacksLink)"),
     ];
 }

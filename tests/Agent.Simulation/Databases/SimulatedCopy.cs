@@ -68,6 +68,7 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
     public void Launch(string group, Resource resource, Action<Sentence?> done) => Post(group, done, async () =>
     {
         _machine.Kernel.Records.Add(group, resource);
+        _machine.Kernel.Abandoned.Remove(resource.Identity);
         return (await Core.Start(resource as PrimaryResource, TimeSpan.FromMilliseconds(resource.StartTimeoutMs))).Failure;
     });
 

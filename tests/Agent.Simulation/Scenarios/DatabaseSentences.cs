@@ -39,7 +39,8 @@ internal static class DatabaseSentences
         known.Add("the faults of the database end", (s, _) => s.Cluster.Database!.Repair());
         known.Add("take a snapshot of the database on {node}", (s, a) => On(s, a[0]).TakeSnapshot());
         known.Add("restore the database on {node}", (s, a) => On(s, a[0]).RestoreSnapshot());
-        known.Add("the database is asynchronous", (s, _) => s.Cluster.Database!.Servers.ForEach(server => server.Setting.Change(isOn: false)));
+        known.Add("the database is asynchronous", (s, _) =>
+            s.Cluster.Database!.Servers.ForEach(server => server.Setting.Change(isOn: false)));
         known.Add("a failover may lose rows", (s, _) => s.Cluster.Database!.MayLoseRows = true);
         known.Add("ALTER SYSTEM fails on {nodes...}", (s, a) => OnEach(s, a[0], server => server.RefusesSettings = true));
         known.Add("an operator follows the remedies", (s, _) => FollowRemedies(s));
