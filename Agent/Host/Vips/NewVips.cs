@@ -17,6 +17,8 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// <param name="changed">A result of <see cref="ObstacleTo"/> has changed. Must not block.</param>
 internal sealed class NewVips(string node, IKernel kernel, AddressKeeper keeper, AcceptedVips accepted, Action changed) : IDisposable
 {
+    private const int MostWithdrawn = 1_024;
+
     /// <summary>The answer may come from a member that has just started the VIP, and whose report is still under way.</summary>
     private static readonly TimeSpan Confirmation = TimeSpan.FromSeconds(2);
 
@@ -26,6 +28,7 @@ internal sealed class NewVips(string node, IKernel kernel, AddressKeeper keeper,
     private readonly Lock _lock = new();
     private readonly Worker _worker = new("new VIPs");
     private volatile Dictionary<IPAddress, Finding> _new = []; // replaced, never changed
+    private volatile Dictionary<IPAddress, Finding> _withdrawn = []; // replaced, never changed
     private volatile OwnAddresses _own = new(null, new HashSet<IPAddress>());
     private ClusterTopology? _topology;
 
@@ -54,7 +57,9 @@ internal sealed class NewVips(string node, IKernel kernel, AddressKeeper keeper,
                 return;
             _topology = topology;
             accepted.Follow(topology);
-            _new = AcceptedVips.Declared(topology).Where(address => !accepted.Contains(address))
+            var declared = AcceptedVips.Declared(topology);
+            _withdrawn = _new.Concat(_withdrawn).ExceptBy(declared, vip => vip.Key).Take(MostWithdrawn).ToDictionary();
+            _new = declared.Where(address => !accepted.Contains(address))
                 .ToDictionary(address => address, address => (_new.GetValueOrDefault(address) ?? new()) with { AwaitsInterface = false });
         }
 
@@ -88,8 +93,12 @@ internal sealed class NewVips(string node, IKernel kernel, AddressKeeper keeper,
         return pending;
     }
 
-    /// <summary>For a start that was ordered in spite of the obstacle, as by a coordinator of the first release.</summary>
-    public Sentence? Refusal(IPAddress address) => _new.GetValueOrDefault(address)?.Trouble(address);
+    /// <summary>
+    /// For a start that was ordered in spite of the obstacle. A revision that removes such a VIP ends its obstacle a moment before the
+    /// loop has that revision, so a withdrawn VIP stays refused.
+    /// </summary>
+    public Sentence? Refusal(IPAddress address) =>
+        (_new.GetValueOrDefault(address) ?? _withdrawn.GetValueOrDefault(address))?.Trouble(address);
 
     public void Dispose() => _worker.Dispose();
 
