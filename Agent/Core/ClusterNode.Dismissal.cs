@@ -15,7 +15,6 @@ public sealed partial class ClusterNode
     /// <summary>False: the driver also passes this heartbeat to <see cref="Answer"/>.</summary>
     public bool Counts(Heartbeat packet)
     {
-        ArgumentNullException.ThrowIfNull(packet);
         return _formerNodes.Counts(packet.Sender, packet.Incarnation, packet.Revision);
     }
 
@@ -25,7 +24,6 @@ public sealed partial class ClusterNode
     /// </summary>
     public ExclusionNotice? Answer(HeartbeatHead head, bool keyRetired, int path, Instant now)
     {
-        ArgumentNullException.ThrowIfNull(head);
         if (!_hadLease || LeaseEnd <= now || _self.Dismissed || _cluster.Declared(_cluster.Self) is null)
             return null;
         var serves = _groups.Table.Running > 0;

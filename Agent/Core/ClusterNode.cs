@@ -77,7 +77,6 @@ public sealed partial class ClusterNode
 
     public ClusterNode(NodeStart start, Instant now)
     {
-        ArgumentNullException.ThrowIfNull(start);
         (start, _clusterId) = (WithoutForeignState(start), start.Cluster);
         var stored = start.Persisted;
         (_step, _cluster, _self) = (new StepContext { Now = now }, new ClusterConfig(start, Roster), new LocalNode(start, now));
@@ -182,8 +181,6 @@ public sealed partial class ClusterNode
     /// <summary>Processes one input, and appends its effects in the order in which they must be carried out.</summary>
     public void Step(NodeInput input, Instant now, List<Effect> effects)
     {
-        ArgumentNullException.ThrowIfNull(input);
-        ArgumentNullException.ThrowIfNull(effects);
         _step.Now = Instant.Max(now, _step.Now);
         _step.Effects = effects;
         NoticeLateness();

@@ -167,7 +167,6 @@ public sealed record NetworkRoute(IPNetwork Destination, IPAddress? Gateway, str
     /// <summary>The other one says the same, and maybe more.</summary>
     public bool IsPartOf(NetworkRoute other)
     {
-        ArgumentNullException.ThrowIfNull(other);
         return Destination.Equals(other.Destination) && (Gateway is null || Gateway.Equals(other.Gateway))
             && (Interface is null || Interface == other.Interface) && Table == other.Table && Type == other.Type
             && (Metric == 0 || Metric == other.Metric) && (Source is null || Source.Equals(other.Source));

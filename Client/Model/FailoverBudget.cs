@@ -19,7 +19,6 @@ public sealed record FailoverBudget(IReadOnlyList<BudgetPhase> Phases, double Be
 
     public static FailoverBudget Of(Timing timing)
     {
-        ArgumentNullException.ThrowIfNull(timing);
         var safety = (timing.DeadtimeMs * (ClockRate - 1)) + MarginMs;
         var best = Math.Max(0, timing.DeadtimeMs - timing.KeepaliveMs);
         return new FailoverBudget(

@@ -10,7 +10,6 @@ public sealed record QuorumBudget(int Total, int Needed, int Bearable, bool Excl
 {
     public static QuorumBudget Of(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var votes = topology.Nodes.Select(n => n.Votes).Where(v => v > 0).OrderDescending().ToList();
         var any = topology.Quorum.Policy is QuorumPolicy.TwoNode or QuorumPolicy.Ping || topology.Quorum.NoQuorum == NoQuorumPolicy.Ignore;
         var (total, left, bearable) = (votes.Sum(), votes.Sum(), 0);

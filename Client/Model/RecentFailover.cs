@@ -20,7 +20,6 @@ public sealed record RecentFailover(string Cluster, FailoverStory Story)
     /// <param name="storiesOf">Reads one cluster's failovers. It is called only for clusters that can contribute a row.</param>
     public static IReadOnlyList<RecentFailover> Of(IEnumerable<ClusterSummary> clusters, Func<string, IEnumerable<FailoverStory>> storiesOf)
     {
-        ArgumentNullException.ThrowIfNull(storiesOf);
         List<RecentFailover> rows = [];
         foreach (var cluster in clusters.Where(c => c.LastFailover is not null).OrderByDescending(c => c.LastFailover!.StartedAt))
         {

@@ -36,7 +36,6 @@ public static partial class RemedyTopics
 
     public static string OfVerdict(Verdict verdict)
     {
-        ArgumentNullException.ThrowIfNull(verdict);
         var word = verdict.Word == "degraded" ? verdict.Data.GetValueOrDefault("reason", "") : verdict.Word;
         return word == "node-fault" ? verdict.Data.GetValueOrDefault("fault", "") : OfCode(word);
     }

@@ -11,7 +11,6 @@ public sealed record SetupStep(string Key, string Icon, string StateText, int Do
 
     public static IReadOnlyList<SetupStep> Of(ClusterView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var nodes = view.Status.Nodes;
         var groups = view.Groups.Where(group => group.IsWanted).ToList();
         return

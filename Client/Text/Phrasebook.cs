@@ -21,7 +21,6 @@ public sealed class Phrasebook
     /// <summary>In the reader's language; null if the text is to be shown as it is.</summary>
     public static string? Find(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         if (text.Length == 0 || Current is not { } book)
             return null;
         return KeyedText.Of(text) is { } message ? Find(message) : book._released.Translate(text);
@@ -30,7 +29,6 @@ public sealed class Phrasebook
     /// <summary>Null if its English is to be shown: it has no key, or one that is unknown here, as from a newer agent.</summary>
     public static string? Find(KeyedMessage message)
     {
-        ArgumentNullException.ThrowIfNull(message);
         var translated = false;
         return Current?.Translate(message, ref translated) is { } told && translated ? told : null;
     }

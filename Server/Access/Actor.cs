@@ -26,7 +26,6 @@ public sealed record Actor(string Name, string Role)
     /// </summary>
     public static Actor? Of(ClaimsPrincipal user)
     {
-        ArgumentNullException.ThrowIfNull(user);
         return user.Identity is { IsAuthenticated: true, Name: { } name } && user.FindFirstValue(ClaimTypes.Role) is { } role
             ? new(name, role) { Rights = StoredRights.Read(role, user.FindFirstValue(GrantsClaim)) }
             : null;
@@ -35,7 +34,6 @@ public sealed record Actor(string Name, string Role)
     /// <summary>With the role for the request's endpoint. A route that names no cluster needs a role for the whole portal.</summary>
     public static Actor? For(HttpContext http, ClaimsPrincipal user)
     {
-        ArgumentNullException.ThrowIfNull(http);
         if (Of(user) is not { } actor)
             return null;
         // No endpoint: the API's description, or a 404.
@@ -49,7 +47,6 @@ public sealed record Actor(string Name, string Role)
     /// <summary>The claims that <see cref="Of"/> reads.</summary>
     public static IEnumerable<Claim> ClaimsOf(Guid id, string name, Rights rights)
     {
-        ArgumentNullException.ThrowIfNull(rights);
         Claim[] always =
             [new(ClaimTypes.NameIdentifier, id.ToString("D")), new(ClaimTypes.Name, name), new(ClaimTypes.Role, rights.Everywhere)];
         return StoredRights.GrantsOf(rights) is { } grants ? [.. always, new(GrantsClaim, grants)] : always;

@@ -12,7 +12,6 @@ public static class Callers
     /// <summary>Everybody behind the Unix socket is "local".</summary>
     public static string AddressOf(HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         return http.Connection.RemoteIpAddress is { } address
             ? (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString()
             : "local";
@@ -29,7 +28,6 @@ public static class Callers
     /// <summary>Null: not an API token.</summary>
     public static Guid? TokenIdOf(ClaimsPrincipal user)
     {
-        ArgumentNullException.ThrowIfNull(user);
         return user.Identity?.AuthenticationType == ApiTokenAuthentication.SchemeName
             ? Guid.Parse(user.FindFirstValue(ClaimTypes.NameIdentifier)!)
             : null;
@@ -37,7 +35,6 @@ public static class Callers
 
     public static AuditOrigin OriginOf(HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         return http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is null
             ? new(http.User.Identity?.Name, AddressOf(http), TokenIdOf(http.User))
             : new(Who: null, AddressOf(http), TokenId: null);

@@ -18,7 +18,6 @@ public sealed class OidcSettings
 
     public OidcSettings(IConfiguration configuration)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
         _section = configuration.GetSection("Oidc");
         if (_section.AsEnumerable().All(setting => string.IsNullOrEmpty(setting.Value)))
             return;

@@ -16,8 +16,6 @@ public sealed class Refusals(AuditLog audit, Database database) : IDisposable
     /// <summary>Middleware: sets the origin of the request's audit entries, and records a 403 before the caller sees it.</summary>
     public static async Task WatchAsync(HttpContext http, RequestDelegate next)
     {
-        ArgumentNullException.ThrowIfNull(http);
-        ArgumentNullException.ThrowIfNull(next);
         var origin = AuditOrigin.Current = Callers.OriginOf(http);
         var (request, cluster) = ($"{http.Request.Method} {http.Request.Path}", Actor.ClusterOf(http));
         http.Response.OnStarting(async () =>

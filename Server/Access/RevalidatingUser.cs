@@ -17,7 +17,6 @@ public sealed class RevalidatingUser(ILoggerFactory loggers, AccessCache access,
     protected override async Task<bool> ValidateAuthenticationStateAsync(
         AuthenticationState authenticationState, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(authenticationState);
         var user = authenticationState.User;
         if (Sessions.IdOf(user) is not { } session)
             return true; // an API token, which StreamGuard watches

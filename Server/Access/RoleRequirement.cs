@@ -7,7 +7,6 @@ public sealed class RoleRequirement(string role) : AuthorizationHandler<RoleRequ
 {
     protected override Task HandleRequirementAsync(AuthorizationHandlerContext context, RoleRequirement requirement)
     {
-        ArgumentNullException.ThrowIfNull(context);
         var actor = context.Resource is HttpContext http ? Actor.For(http, context.User) : Actor.Of(context.User);
         if (requirement == this && actor?.Has(role) == true)
             context.Succeed(requirement);

@@ -21,7 +21,6 @@ public static class Sessions
     /// <param name="until">When it ends at the latest. Null: each use extends it.</param>
     public static Task StartAsync(HttpContext http, KnownAccount account, DateTimeOffset? until = null)
     {
-        ArgumentNullException.ThrowIfNull(account);
         // The clusters are added at each request: a long list would not fit into a cookie.
         var identity = new ClaimsIdentity(
             [
@@ -39,7 +38,6 @@ public static class Sessions
     /// <summary>Null: no session. Cookies of the first release have no id, so those of one account count as one session.</summary>
     public static Guid? IdOf(ClaimsPrincipal user)
     {
-        ArgumentNullException.ThrowIfNull(user);
         return user.Identity?.AuthenticationType == SchemeName
             && Guid.TryParse(user.FindFirstValue(Session) ?? user.FindFirstValue(ClaimTypes.NameIdentifier), out var id) ? id : null;
     }
@@ -51,8 +49,6 @@ public static class Sessions
     public static async Task<KnownAccount?> FindAsync(
         ClaimsPrincipal user, AccessCache access, TimeProvider time, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(access);
-        ArgumentNullException.ThrowIfNull(time);
         return IdOf(user) is { } session
             && (user.FindFirstValue(Until) is not { } until
                 || DateTimeOffset.Parse(until, CultureInfo.InvariantCulture) > time.GetUtcNow())
@@ -64,7 +60,6 @@ public static class Sessions
 
     public static void Configure(CookieAuthenticationOptions options)
     {
-        ArgumentNullException.ThrowIfNull(options);
         options.Cookie.Name = "clusterportal";
         options.Cookie.HttpOnly = true;
         options.Cookie.SameSite = SameSiteMode.Lax;

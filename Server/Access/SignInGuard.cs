@@ -31,7 +31,6 @@ public sealed class SignInGuard : IDisposable
 
     public bool MayTry(string name, string address)
     {
-        ArgumentNullException.ThrowIfNull(name);
         var place = Callers.PlaceOf(address);
         using var byPlace = _places.AttemptAcquire(place);
         if (!byPlace.IsAcquired)

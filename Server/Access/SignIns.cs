@@ -9,7 +9,6 @@ public sealed class SignIns(AccessStore store, AccessCache cache, SignInGuard gu
 {
     public async Task<SignInOutcome> WithPasswordAsync(HttpContext http, string name, string password)
     {
-        ArgumentNullException.ThrowIfNull(http);
         if (!guard.MayTry(name, Callers.AddressOf(http)))
         {
             guard.Failed();
@@ -33,7 +32,6 @@ public sealed class SignIns(AccessStore store, AccessCache cache, SignInGuard gu
     /// </summary>
     public async Task<SignInOutcome> ChangePasswordAsync(HttpContext http, string current, string password)
     {
-        ArgumentNullException.ThrowIfNull(http);
         if (Sessions.IdOf(http.User) is null || http.User.Identity?.Name is not { } name)
             return SignInOutcome.Wrong; // an API token, which may have a user's name
         if (!guard.MayTry(name, Callers.AddressOf(http)))
@@ -55,7 +53,6 @@ public sealed class SignIns(AccessStore store, AccessCache cache, SignInGuard gu
 
     public async Task<bool> WithLinkAsync(HttpContext http, string secret)
     {
-        ArgumentNullException.ThrowIfNull(http);
         if (await store.UseLinkAsync(secret, http.RequestAborted) is not { } account)
         {
             await RefuseAsync("", $"with a one-time link");
@@ -69,7 +66,6 @@ public sealed class SignIns(AccessStore store, AccessCache cache, SignInGuard gu
     /// <summary>False: the user's groups give no role.</summary>
     public async Task<bool> WithProviderAsync(HttpContext http, string externalId, string name, Rights rights, DateTimeOffset until)
     {
-        ArgumentNullException.ThrowIfNull(http);
         var account = await store.SignInExternalAsync(externalId, name, rights, http.RequestAborted);
         if (account is null)
             await RefuseAsync(AccessStore.ExternalPrefix + name, $"with single sign-on, but in no group that has a role");
@@ -81,7 +77,6 @@ public sealed class SignIns(AccessStore store, AccessCache cache, SignInGuard gu
     /// <summary>Ends the session on every replica, so a copy of its cookie is useless.</summary>
     public async Task SignOutAsync(HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         // Registered first, so that the browser loses its cookie even if the database fails and the answer is an error.
         http.Response.OnStarting(() => http.SignOutAsync(Sessions.SchemeName));
         if (Sessions.IdOf(http.User) is not { } session)

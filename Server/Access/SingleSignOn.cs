@@ -23,8 +23,6 @@ public sealed partial class SingleSignOn(OidcSettings settings, SignIns signIns,
 
     public static void Configure(OpenIdConnectOptions options, OidcSettings settings)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(settings);
         (options.Authority, options.ClientId, options.ClientSecret) = (settings.Authority, settings.ClientId, settings.ClientSecret);
         options.RequireHttpsMetadata = new Uri(settings.Authority).Scheme == Uri.UriSchemeHttps; // http is accepted only on loopback
         options.BackchannelTimeout = ProviderTimeout;
@@ -67,14 +65,12 @@ public sealed partial class SingleSignOn(OidcSettings settings, SignIns signIns,
 
     public override Task TokenValidated(TokenValidatedContext context)
     {
-        ArgumentNullException.ThrowIfNull(context);
         context.Properties!.Items[IssuerItem] = context.SecurityToken.Issuer;
         return Task.CompletedTask;
     }
 
     public override async Task TicketReceived(TicketReceivedContext context)
     {
-        ArgumentNullException.ThrowIfNull(context);
         context.HandleResponse(); // the cookie is that of the portal's own account, not the provider's claims
         AuditOrigin.Current = new(Who: null, Callers.AddressOf(context.HttpContext), TokenId: null);
         var user = context.Principal!;
@@ -96,7 +92,6 @@ public sealed partial class SingleSignOn(OidcSettings settings, SignIns signIns,
 
     public override async Task RemoteFailure(RemoteFailureContext context)
     {
-        ArgumentNullException.ThrowIfNull(context);
         context.HandleResponse();
         AuditOrigin.Current = new(Who: null, Callers.AddressOf(context.HttpContext), TokenId: null);
         Failed(log, settings.Authority, context.Failure?.Message.ReplaceLineEndings(" "));

@@ -13,9 +13,6 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
     public async Task<Answer<UserInfo>> SaveAsync(
         Actor actor, string name, Grant grant, string? password, string? etag, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
-        ArgumentNullException.ThrowIfNull(name);
-        ArgumentNullException.ThrowIfNull(grant);
         if (name.StartsWith(AccessStore.ExternalPrefix, StringComparison.OrdinalIgnoreCase))
         {
             return Answers.Invalid<UserInfo>("/name", "single-sign-on",
@@ -36,7 +33,6 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
 
     public async Task<Answer<bool>> DeleteAsync(Actor actor, string name, string etag, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         var deleted = await access.DeleteUserAsync(actor.Name, name, etag, cancellationToken);
         cache.Forget();
         return deleted;
@@ -46,8 +42,6 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
     public async Task<Answer<CreatedToken>> CreateTokenAsync(
         Actor actor, string name, Grant grant, int days, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(grant);
-        ArgumentNullException.ThrowIfNull(actor);
         if (!AccountNames.IsGood(name))
             return Answers.Invalid<CreatedToken>("/name", "bad-name", AccountNames.Rule);
         var rights = RightsRules.Parse(grant.Role, grant.Clusters);
@@ -63,7 +57,6 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
 
     public async Task<Answer<bool>> RevokeTokenAsync(Actor actor, Guid id, string etag, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         var revoked = await access.RevokeTokenAsync(actor.Name, id, etag, cancellationToken);
         cache.Forget();
         return revoked;

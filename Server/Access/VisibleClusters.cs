@@ -9,7 +9,6 @@ public static class VisibleClusters
 {
     public static IReadOnlyList<ClusterSummary> Visible(this Actor actor, IReadOnlyList<ClusterSummary> all)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         return actor.Rights.ClustersWith(Roles.Viewer)?.ToHashSet(StringComparer.Ordinal) is { } names
             ? [.. all.Where(summary => names.Contains(summary.Cluster.Name))]
             : all;
@@ -17,7 +16,6 @@ public static class VisibleClusters
 
     public static Feed<IReadOnlyList<ClusterSummary>> Visible(this Actor actor, Feed<IReadOnlyList<ClusterSummary>> all)
     {
-        ArgumentNullException.ThrowIfNull(all);
         return new(actor.Visible(all.Now), FilterAsync(actor, all.Next));
     }
 

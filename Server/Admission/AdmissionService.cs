@@ -46,7 +46,6 @@ public sealed partial class AdmissionService(
     public async Task<Admitted<ClusterOperation>> ActAsync(
         Actor actor, string cluster, OperationRequest given, Consent consent, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(consent);
         var (request, unused) = ActionInput.Of(given, live.Find(cluster)?.Head.Topology);
         if (consent is { Allow: null, Accept: null })
             consent = new(ActionDefaults.AllowanceOf(request.Kind));
@@ -102,8 +101,6 @@ public sealed partial class AdmissionService(
         TopologyEdit edit, Consent consent, Func<Task<Answer<T>>> save, CancellationToken cancellationToken)
         where T : class
     {
-        ArgumentNullException.ThrowIfNull(edit);
-        ArgumentNullException.ThrowIfNull(consent);
         var prepared = await topologies.PrepareAsync(edit, cancellationToken);
         if (prepared.Value is not var (cluster, draft))
             return new(new(null, prepared.Error), Outlook.Harmless);

@@ -18,8 +18,6 @@ public sealed class CollectService(
     public async Task<Answer<ImportReport>> CollectAsync(
         Actor actor, string cluster, CollectRequest request, bool dryRun, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
-        ArgumentNullException.ThrowIfNull(request);
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<ImportReport>(cluster);
         var (head, status) = (there.Head, there.Snapshots.Now);

@@ -21,7 +21,6 @@ public sealed class WatchCollector(AgentCommands agents, RevisionStore revisions
     public async Task<string> CollectAsync(
         ClusterHead head, IReadOnlyList<string> machines, string followed, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(head);
         if (await IsEditedAsync(head, cancellationToken))
             return followed;
         var answers = await Task.WhenAll(machines.Select(machine => AskAsync(head.Id, machine, cancellationToken)));

@@ -15,8 +15,6 @@ public sealed class Adoption(AdoptionStore store, ClusterLoader loader)
     public async Task<Answer<EnrollResponse>> AdoptAsync(
         EnrollmentTokenRow token, EnrollRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(token);
-        ArgumentNullException.ThrowIfNull(request);
         if (request is not { AgentId: { } id, State: { } packed })
             return Refused($"This is an adoption token. Use it with clusterportal-agent adopt.");
         if (HeldState.Unpack(packed) is not { Revision: { } revision, Keys: { } keys }

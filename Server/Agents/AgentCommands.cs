@@ -9,7 +9,6 @@ public sealed class AgentCommands(AgentConnections connections, RemoteAgents rem
     /// <summary>The agent's own answer; with an error when it refuses or has found something wrong, an error alone when it cannot be reached or says nothing in time.</summary>
     public async Task<Answer<CommandResult>> AskAsync(Guid clusterId, string node, AgentCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(command);
         var asked = command with { Id = Guid.NewGuid() };
         CommandResult? result;
         if (connections.Of(clusterId, node) is { } connection)

@@ -71,8 +71,6 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     /// <param name="newest">Read under the lock, so that no change falls between the welcome and the first push.</param>
     public ClusterHead Welcome(AgentHello hello, Func<ClusterHead> newest)
     {
-        ArgumentNullException.ThrowIfNull(hello);
-        ArgumentNullException.ThrowIfNull(newest);
         lock (_telling)
         {
             var head = newest();
@@ -88,7 +86,6 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     /// <summary>It reports a revision that it neither had nor was given.</summary>
     public bool HasOvertaken(NodeReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         lock (_telling)
             return _keys is not null && report.RevisionHash.Length > 0 && report.RevisionNumber > _revision;
     }
@@ -96,8 +93,6 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     /// <summary>Calls <paramref name="tell"/> with what of the head is new to the agent; in the order of the heads, since older ones are passed over.</summary>
     public void Tell(ClusterHead head, Action<RevisionEnvelope?, KeyRing?> tell)
     {
-        ArgumentNullException.ThrowIfNull(head);
-        ArgumentNullException.ThrowIfNull(tell);
         lock (_telling)
         {
             if (_keys is null)

@@ -67,7 +67,6 @@ public sealed class AgentHub(
 
     public async Task<AgentWelcome> Hello(AgentHello hello)
     {
-        ArgumentNullException.ThrowIfNull(hello);
         await ClaimAsync(Connection, hello);
         var agent = Me.Agent;
 
@@ -91,7 +90,6 @@ public sealed class AgentHub(
 
     public Task Report(NodeReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         var me = Active();
         if (live.Find(me.Agent.ClusterId) is not { } cluster)
             return Task.CompletedTask;
@@ -124,7 +122,6 @@ public sealed class AgentHub(
 
     public async Task<long> Events(IReadOnlyList<NodeEvent> events)
     {
-        ArgumentNullException.ThrowIfNull(events);
         if (events.Count > MaxEvents)
             throw new HubException($"{events.Count} events at once; at most {MaxEvents} are taken.");
         return await store.StoreAsync(Me.Agent, events);

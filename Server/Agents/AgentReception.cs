@@ -26,8 +26,6 @@ public sealed partial class AgentReception(
     /// <exception cref="HubException">It cannot be welcomed without harm. It keeps what it has, and tries again.</exception>
     public async Task<bool> AdmitAsync(AgentRecord agent, AgentHello hello, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(agent);
-        ArgumentNullException.ThrowIfNull(hello);
         var head = HeadOf(agent);
         if (head.IsWatched)
         {
@@ -60,8 +58,6 @@ public sealed partial class AgentReception(
     /// <summary>Records that the newest revision is in use, once for each revision. It never delays a report.</summary>
     public void Reported(ClusterHead head, NodeReport report)
     {
-        ArgumentNullException.ThrowIfNull(head);
-        ArgumentNullException.ThrowIfNull(report);
         if (report.RevisionHash != head.Revision.Hash || _applied.GetValueOrDefault(head.Id) == head.Revision.Number || database.Away)
             return;
         _applied[head.Id] = head.Revision.Number;

@@ -47,7 +47,6 @@ public sealed partial class ClusterLoader(
     /// <summary>A head that was just changed, here or elsewhere: pages and agents get it unless they have it.</summary>
     public Task TakeAsync(ClusterHead head)
     {
-        ArgumentNullException.ThrowIfNull(head);
         Take(head, skippedSecrets: []);
         return Task.CompletedTask;
     }

@@ -17,7 +17,6 @@ public sealed class Enrolment(
 
     public async Task<Answer<EnrollResponse>> EnrolAsync(EnrollRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (!IsP256(request.PublicKey))
             return Answers.Not<EnrollResponse>(Codes.Invalid, $"publicKey is not a valid ECDSA P-256 key (SubjectPublicKeyInfo, base64).", [ValidationProblem.Of("/publicKey", "not-a-key", $"An ECDSA P-256 key is needed, as SubjectPublicKeyInfo in base64.")]);
         if (await tokens.FindAsync(request.Token ?? "", cancellationToken) is not { } token)

@@ -15,8 +15,6 @@ public sealed class EnrolmentTokens(EnrollmentTokenStore store, LiveClusters liv
 
     public async Task<Answer<CreatedEnrollmentToken>> CreateAsync(Actor actor, EnrolmentTerms terms, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
-        ArgumentNullException.ThrowIfNull(terms);
         var mayCreateCluster = AgentKinds.MayCreateCluster(terms.Kind);
         if (mayCreateCluster ? actor.Rights.Everywhere != Roles.Admin : !actor.Rights.Allows(terms.Cluster, Roles.Admin))
             return Answers.Not<CreatedEnrollmentToken>(Codes.Forbidden, RightsRules.OutsideLimit);
@@ -30,13 +28,11 @@ public sealed class EnrolmentTokens(EnrollmentTokenStore store, LiveClusters liv
 
     public Task<IReadOnlyList<EnrollmentTokenInfo>> NewestAsync(Actor actor, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         return store.NewestAsync(MostListed, actor.Rights.ClustersWith(Roles.Admin), cancellationToken);
     }
 
     public async Task<Answer<bool>> RevokeAsync(Actor actor, Guid id, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         return await store.RevokeAsync(actor.Name, id, actor.Rights.ClustersWith(Roles.Admin), cancellationToken)
             ? Answers.Ok(true)
             : Answers.Not<bool>(Codes.NotFound, $"There is no enrolment token {id}. \"clusterportal get enrollment-tokens\" lists them.");

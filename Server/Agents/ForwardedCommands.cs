@@ -16,7 +16,6 @@ public sealed class ForwardedCommands(
     /// <summary>The agent's answer; null: none came in time.</summary>
     public async Task<CommandResult?> AskAsync(Guid replica, Guid clusterId, string node, AgentCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(command);
         var answered = _waiting[command.Id] = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {

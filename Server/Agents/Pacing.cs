@@ -28,7 +28,6 @@ public sealed class Pacing(AgentDirectory agents, IConfiguration configuration)
 
     public ReportPace Of(LiveCluster cluster)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         return IsRelaxed && !cluster.IsWatched ? Relaxed : ReportPace.EverySecond;
     }
 }

@@ -16,7 +16,6 @@ public sealed class ReportJoiner
     /// <exception cref="HubException">The rows do not fit those sent before, or are too many: the agent connects anew.</exception>
     public void Take(ReportRows rows)
     {
-        ArgumentNullException.ThrowIfNull(rows);
         if (rows.Services is not null && _services.Sum(service => service.Destinations.Count) > MostRows)
             throw new HubException($"A table has at most {MostRows} real servers.");
         Apply(rows.Services, _services);
@@ -27,7 +26,6 @@ public sealed class ReportJoiner
     /// <summary>With its services and checks, where those came before it.</summary>
     public NodeReport Join(NodeReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         if (!_apart)
             return report;
         _apart = false;

@@ -17,7 +17,6 @@ public sealed class ReturnBarrier(AgentDirectory agents, TimeProvider time)
     /// <summary>Ends when every enrolled node has arrived, at the latest 7 s after the first one.</summary>
     public Task ArriveAsync(AgentRecord agent)
     {
-        ArgumentNullException.ThrowIfNull(agent);
         var wave = _waves.GetOrAdd(agent.ClusterId, static (_, clock) => new Wave(Task.Delay(LongestWait, clock)), time);
         wave.Arrived[agent.Id] = true;
         if (!wave.Over.IsCompleted && agents.Of(agent.ClusterId).All(a => a.IsProbe || wave.Arrived.ContainsKey(a.Id)))

@@ -12,8 +12,6 @@ public static class AlertRecovery
 {
     public static bool IsShown(ClusterAlert alert, ClusterStatus status, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(alert);
-        ArgumentNullException.ThrowIfNull(status);
         if (alert.Kind == ProblemCode.RevisionUnknown || !status.Nodes.Any(n => n.Enrolled))
             return true;
         var view = ClusterView.Of(status, now);

@@ -70,7 +70,6 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     /// <summary>The same for a live cluster. It costs next to nothing while its state stays the same and no change is pending.</summary>
     public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(LiveCluster cluster, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         if (_looks.Count > 0 || !_outages.IsEmpty)
             _seen = default;
         return cluster.ChangedSince(ref _seen, now) is { } status ? Look(Unstored.ApplyTo(status), now, cluster.FirstStarts) : [];

@@ -59,7 +59,6 @@ public sealed class Webhook
 
     public JsonNode Body(Alert alert, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(alert);
         var lines = alert.Text();
         var text = $"ClusterPortal: {alert.Cluster}\n{lines}"; // a fixed word for robots that require a keyword
         return _format switch
@@ -83,7 +82,6 @@ public sealed class Webhook
     /// <summary>Why the service did not take the message; null if it did. Three of them answer 200 and refuse in the body.</summary>
     public string? Refusal(int status, string body)
     {
-        ArgumentNullException.ThrowIfNull(body);
         var answer = Parse(body);
         var code = CodeOf(answer);
         var http = string.Create(CultureInfo.InvariantCulture, $"HTTP {status}");

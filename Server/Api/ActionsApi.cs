@@ -86,7 +86,6 @@ public static class ActionsApi
     /// <summary>202 with the place where its progress is told.</summary>
     public static Accepted<ClusterOperation> Accepted(string cluster, ClusterOperation operation)
     {
-        ArgumentNullException.ThrowIfNull(operation);
         return TypedResults.Accepted($"/api/v1/clusters/{cluster}/operations/{operation.Id}", operation);
     }
 

@@ -35,7 +35,6 @@ public sealed class BodyLimits(RequestDelegate next) : IDisposable
 
     public async Task InvokeAsync(HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         var takesDocument = http.GetEndpoint()?.Metadata.GetOrderedMetadata<IAcceptsMetadata>().Any(IsDocument) == true;
         if (takesDocument && await IsLargeAsync(http.Request))
         {

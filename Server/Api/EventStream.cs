@@ -18,7 +18,6 @@ public sealed class EventStream<T>(Func<CancellationToken, IAsyncEnumerable<SseI
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
-        ArgumentNullException.ThrowIfNull(httpContext);
         var (response, services) = (httpContext.Response, httpContext.RequestServices);
         var json = services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
         var (limits, time) = (services.GetRequiredService<StreamLimits>(), services.GetRequiredService<TimeProvider>());

@@ -18,7 +18,6 @@ public sealed class Idempotency(RequestDelegate next, IdempotencyStore store, ID
 
     public async Task InvokeAsync(HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         var key = http.Request.Headers["Idempotency-Key"].ToString();
         if (key.Length == 0 || http.GetEndpoint()?.Metadata.GetMetadata<TakesIdempotencyKey>() is null)
         {

@@ -14,7 +14,6 @@ public static class Problems
 
     public static ProblemHttpResult Of(PortalError error)
     {
-        ArgumentNullException.ThrowIfNull(error);
         var extensions = new Dictionary<string, object?>(StringComparer.Ordinal);
         if (error.Problems is { Count: > 0 } problems)
             extensions["errors"] = ProblemLimits.First(problems);
@@ -31,7 +30,6 @@ public static class Problems
 
     public static ProblemHttpResult TooManyRequests(HttpContext http, int seconds)
     {
-        ArgumentNullException.ThrowIfNull(http);
         http.Response.Headers.RetryAfter = seconds.ToString(System.Globalization.CultureInfo.InvariantCulture);
         return Of(StatusCodes.Status429TooManyRequests, "too-many-requests", $"Too many requests. Try again in {seconds} s.");
     }
@@ -46,7 +44,6 @@ public static class Problems
     /// <summary>What the framework answers by itself gets a type, too.</summary>
     public static void Complete(ProblemDetailsContext context)
     {
-        ArgumentNullException.ThrowIfNull(context);
         var problem = context.ProblemDetails;
         if (context.Exception is { } e && Database.IsAway(e))
         {
@@ -85,8 +82,6 @@ public static class Problems
     /// <summary>Middleware: lets <see cref="Complete"/> tell a write that failed from one whose outcome is unknown.</summary>
     public static async Task WatchCommitsAsync(HttpContext http, RequestDelegate next)
     {
-        ArgumentNullException.ThrowIfNull(http);
-        ArgumentNullException.ThrowIfNull(next);
         http.Features.Set(CommitWatch.Begin());
         await next(http);
     }
@@ -101,7 +96,6 @@ public static class Problems
 
     public static void Configure(ExceptionHandlerOptions options)
     {
-        ArgumentNullException.ThrowIfNull(options);
         options.StatusCodeSelector = StatusFor;
         options.SuppressDiagnosticsCallback = context => context.Exception is BadHttpRequestException || HoldsNul(context.Exception)
             || (Database.IsAway(context.Exception) && !Database.IsFull(context.Exception));

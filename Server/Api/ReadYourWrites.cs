@@ -16,8 +16,6 @@ public sealed class ReadYourWrites(
 
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        ArgumentNullException.ThrowIfNull(context);
-        ArgumentNullException.ThrowIfNull(next);
         if (context.GetRouteValue("cluster") is string cluster)
             await CatchUpAsync(cluster, context.RequestAborted);
         await next(context);
@@ -25,7 +23,6 @@ public sealed class ReadYourWrites(
 
     public async Task CatchUpAsync(string cluster, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         if (database.Away || cluster.Any(char.IsControl)) // PostgreSQL refuses a NUL
             return;
         try

@@ -14,7 +14,6 @@ public static class RequestLists
     /// <summary>A modifier for the serializer's contracts.</summary>
     public static void Limit(JsonTypeInfo type)
     {
-        ArgumentNullException.ThrowIfNull(type);
         if (type.Kind is not JsonTypeInfoKind.Object)
             return;
         var lists = type.Properties.Where(p => p.Get is not null && p.PropertyType != typeof(string) && p.PropertyType != typeof(byte[])

@@ -17,7 +17,6 @@ public static class Requests
 
     public static Actor Actor(this HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         return Access.Actor.For(http, http.User)
             ?? throw new InvalidOperationException("An endpoint that needs a role was reached without one.");
     }
@@ -25,7 +24,6 @@ public static class Requests
     /// <summary>The ETag the caller has read, with its quotes; an error when it says none.</summary>
     public static Answer<string> IfMatch(this HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         var header = http.Request.Headers.IfMatch.ToString().Trim();
         return header.Length > 0
             ? Answers.Ok(header)
@@ -35,20 +33,17 @@ public static class Requests
     /// <summary>The same, or null for who adds what must not be there yet (If-None-Match: *).</summary>
     public static Answer<string> IfMatchOrNew(this HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         return http.Request.Headers.IfNoneMatch.ToString().Trim() == "*" ? new(null, null) : http.IfMatch();
     }
 
     public static string Why(this HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         return http.Request.Headers[WhyHeader].ToString();
     }
 
     /// <summary>The body as text, strictly UTF-8 and bounded.</summary>
     public static async Task<Answer<string>> TextAsync(this HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         using var body = new MemoryStream();
         var buffer = new byte[16 * 1024];
         int read;

@@ -15,8 +15,6 @@ public sealed class SignInQueue : IDisposable
 
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
-        ArgumentNullException.ThrowIfNull(context);
-        ArgumentNullException.ThrowIfNull(next);
         if (!await _places.WaitAsync(LongestWait, CancellationToken.None))
             return Problems.TooManyRequests(context.HttpContext, seconds: 1);
         try

@@ -12,7 +12,6 @@ public sealed class StreamGuard(RequestDelegate next, AccessCache access, TimePr
 
     public async Task InvokeAsync(HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         var isPage = http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase);
         var (user, streams) = (http.User, isPage || http.GetEndpoint()?.Metadata.GetMetadata<Streams>() is not null);
         var grace = isPage ? 1 : 0; // a page loses its rights by itself, and needs the connection to send the browser to the sign-in page

@@ -23,15 +23,12 @@ public sealed partial class StreamLimits(IConfiguration configuration, TimeProvi
 
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        ArgumentNullException.ThrowIfNull(context);
-        ArgumentNullException.ThrowIfNull(next);
         return context.GetEndpoint()?.Metadata.GetMetadata<Streams>() is null ? next(context) : CountAsync(context, next);
     }
 
     /// <exception cref="OperationCanceledException">Also if the client has stopped reading. Its connection is then closed.</exception>
     public async Task WriteAsync(HttpContext http, string text, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(http);
         var bytes = Encoding.UTF8.GetBytes(text);
         for (var at = 0; at < bytes.Length; at += Piece)
         {

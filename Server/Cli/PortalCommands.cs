@@ -23,7 +23,6 @@ public static class PortalCommands
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(string[] args, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(args);
         var configuration = new ConfigurationBuilder().AddJsonFile("appsettings.json", optional: true).AddEnvironmentVariables().AddCommandLine([.. args.Skip(1).SkipWhile(a => !a.StartsWith("--", StringComparison.Ordinal))]).Build();
         try
         {

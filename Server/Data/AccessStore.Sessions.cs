@@ -63,7 +63,6 @@ public sealed partial class AccessStore
     public async Task<string> CreateLinkAsync(
         string by, string name, Rights rights, TimeSpan lifetime, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(rights);
         var secret = TokenSecrets.New();
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
@@ -112,7 +111,6 @@ public sealed partial class AccessStore
     public async Task<KnownAccount?> SignInExternalAsync(
         string externalId, string name, Rights rights, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(rights);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await LockAccountsAsync(db, cancellationToken);
         var account = await db.Users.SingleOrDefaultAsync(u => u.ExternalId == externalId, cancellationToken);

@@ -39,7 +39,6 @@ public sealed partial class AccessStore
         string by, string name, Rights rights, DateTimeOffset? expiresAt, string? slot, Guid? replaces,
         CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(rights);
         var secret = TokenSecrets.New();
         var row = new ApiTokenRow
         {

@@ -43,7 +43,6 @@ public sealed partial class AccessStore(
     public async Task<Answer<UserInfo>> SaveUserAsync(
         string by, string name, Rights rights, bool keepClusters, string? password, string? etag, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(rights);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await LockAccountsAsync(db, cancellationToken);
         var normalized = Normalize(name);

@@ -9,7 +9,6 @@ public static class ApiTokenText
 
     public static bool TryParse(string text, out Guid id, out string secret)
     {
-        ArgumentNullException.ThrowIfNull(text);
         (id, secret) = (default, "");
         const int idLength = 32;
         if (!text.StartsWith(Prefix, StringComparison.Ordinal) || text.Length <= Prefix.Length + idLength + 1 || text[Prefix.Length + idLength] != '_')

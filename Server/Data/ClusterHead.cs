@@ -72,7 +72,6 @@ public static class TopologyETag
     /// <summary>The revision's number that an ETag names.</summary>
     public static bool TryParse(string etag, out long number)
     {
-        ArgumentNullException.ThrowIfNull(etag);
         number = 0;
         return etag is ['"', .. var text, '"'] && text.Split('-') is [var first, _] && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out number);
     }

@@ -53,7 +53,6 @@ public sealed class ClusterKeys(IDataProtectionProvider protection)
     /// <summary>Text that an earlier release stored is not sealed, and is returned as it is.</summary>
     public string OpenText(string stored)
     {
-        ArgumentNullException.ThrowIfNull(stored);
         if (!stored.StartsWith(TextMark, StringComparison.Ordinal))
             return stored;
         using var packed = new MemoryStream(_text.Unprotect(Convert.FromBase64String(stored[TextMark.Length..])));

@@ -11,7 +11,6 @@ public sealed partial class DatabaseFailureLog(Database database, TimeProvider t
 
     public void Add(Exception failure)
     {
-        ArgumentNullException.ThrowIfNull(failure);
         database.Failed(failure);
         lock (_lock)
         {

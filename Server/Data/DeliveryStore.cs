@@ -29,7 +29,6 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
     public async Task QueueEventsAsync(Guid clusterId, string cluster, IReadOnlyCollection<(string Key, string Shown)> recipients,
         DescribeEvents describe, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(recipients);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         await LockAsync(db, clusterId, cancellationToken);
@@ -109,7 +108,6 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
     /// <param name="retry">Null: no further attempt.</param>
     public async Task FinishAsync(DeliveryRow delivery, string? error, TimeSpan? retry, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(delivery);
         var state = error is null ? DeliveryRow.Delivered : retry is null ? DeliveryRow.Failed : DeliveryRow.Pending;
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await db.Database.ExecuteSqlAsync(

@@ -12,7 +12,6 @@ public sealed class EnrollmentTokenStore(IDbContextFactory<PortalDb> databases, 
     public async Task<CreatedEnrollmentToken> CreateAsync(
         string by, Guid clusterId, EnrolmentTerms terms, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(terms);
         var secret = TokenSecrets.New();
         var now = Microseconds.Truncate(time.GetUtcNow());
         var row = new EnrollmentTokenRow

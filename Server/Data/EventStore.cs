@@ -38,7 +38,6 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
     public async Task<IReadOnlyList<ClusterEvent>> AddAsync(
         NpgsqlTransaction transaction, EventBatch batch, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
         await using var commands = new NpgsqlBatch(transaction.Connection, transaction);
         return [.. (await AddAsync(commands, [batch], cancellationToken))[batch.ClusterId]];
     }
@@ -48,7 +47,6 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
     public async Task<ILookup<Guid, ClusterEvent>> NewestAsync(
         IReadOnlyDictionary<Guid, string> clusters, int limit, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(clusters);
         await using var command = source.CreateCommand(
             """
             SELECT e.* FROM unnest($1::uuid[]) AS c(id), LATERAL (

@@ -23,7 +23,6 @@ public sealed class MailServerStore(NpgsqlDataSource source, IDbContextFactory<P
     /// <summary>Replaces that version, with an audit entry. False if someone else has replaced it first.</summary>
     public async Task<bool> TryReplaceAsync(long version, MailServer server, string by, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(server);
         var stored = server.IsSet ? keys.SealText(StoredJson.Write(server)) : "";
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);

@@ -19,7 +19,6 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
     /// <summary>A row for <paramref name="operation"/> that belongs to this replica; see <see cref="AddLeasedAsync"/>.</summary>
     public OperationRow Row(Guid clusterId, ClusterOperation operation, string? context)
     {
-        ArgumentNullException.ThrowIfNull(operation);
         return new()
         {
             Id = operation.Id,
@@ -76,7 +75,6 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
     /// <returns>Whether it is still ours, and who asked for its end.</returns>
     public async Task<(bool Ours, string? CancelledBy)> SaveAsync(Guid clusterId, ClusterOperation operation, string? context, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(operation);
         var document = StoredJson.Write(operation);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         var saved = await db.Operations.FromSql(

@@ -9,7 +9,6 @@ public sealed class ReplicaStore(NpgsqlDataSource source, Replica replica, Clust
     /// <summary>Leaves a command for an agent with the replica that has its connection.</summary>
     public async Task ForwardAsync(Guid to, Guid clusterId, string node, AgentCommand forwarded, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(forwarded);
         await using var command = source.CreateCommand(
             """
             WITH put AS (INSERT INTO forwarded_commands (id, replica, cluster_id, node, at, command) VALUES ($1, $2, $3, $4, now(), $5))

@@ -18,8 +18,6 @@ public sealed partial class RevisionStore
     public async Task<IReadOnlyList<string>> FormerSecretsAsync(
         ClusterHead head, long after, RevisionDepth depth, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(head);
-        ArgumentNullException.ThrowIfNull(depth);
         var (found, seen) = (new List<string>(), new HashSet<string>(StringComparer.Ordinal));
         var (before, revisions, characters) = (head.Revision.Number, depth.Revisions, depth.Characters);
         while (before > after + 1 && revisions > 0 && characters > 0)

@@ -24,7 +24,6 @@ public sealed partial class RevisionStore
     /// <summary>Changes the heartbeat key ring. Null from <paramref name="change"/> leaves it as it is.</summary>
     public async Task<ClusterHead?> ChangeKeysAsync(Guid clusterId, string by, Func<KeyRing, KeyRing?> change, Sentence detail, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(change);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         if (await ClusterRecords.LockAsync(db, clusterId, cancellationToken) is not { } row

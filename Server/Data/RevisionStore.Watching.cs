@@ -15,7 +15,6 @@ public sealed partial class RevisionStore
     public async Task<Answer<AddedWatcher>> AddWatcherAsync(
         EnrollmentTokenRow token, string node, string publicKey, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(token);
         var name = token.Adopts!;
         var now = Microseconds.Truncate(time.GetUtcNow());
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
@@ -42,7 +41,6 @@ public sealed partial class RevisionStore
     /// <param name="seen">The cluster as the admin has approved it.</param>
     public async Task<Answer<ClusterHead>> EndWatchingAsync(ClusterHead seen, string by, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(seen);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         if (await ClusterRecords.LockAsync(db, seen.Id, cancellationToken) is not { } row)

@@ -14,7 +14,6 @@ public readonly record struct RosterEntry(Guid Agent, int Turn, int ArrivedMs, i
 
     public static byte[] Pack(IReadOnlyList<RosterEntry> entries)
     {
-        ArgumentNullException.ThrowIfNull(entries);
         var packed = new byte[entries.Count * Size];
         for (var i = 0; i < entries.Count; i++)
         {

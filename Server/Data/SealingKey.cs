@@ -53,7 +53,6 @@ public sealed class SealingKey(IConfiguration configuration)
     /// <exception cref="CryptographicException">Another key sealed it, or it was changed.</exception>
     public string Open(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         if (!IsSealed(text))
             return text;
         var sealedText = Convert.FromBase64String(text[Mark.Length..]).AsSpan();

@@ -10,7 +10,6 @@ public static class StoredRights
 {
     public static string? GrantsOf(Rights rights)
     {
-        ArgumentNullException.ThrowIfNull(rights);
         return rights.Highest.Clusters is null ? null : StoredJson.Write(rights.Grants);
     }
 

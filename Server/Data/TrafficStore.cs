@@ -94,7 +94,6 @@ public sealed class TrafficStore(NpgsqlDataSource source)
     private ValueTask<List<TrafficRow>> InRangeAsync(
         string table, Guid cluster, string service, TimeRange range, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(range);
         return ReadAsync($"SELECT {Columns} FROM {table} {Range}", [cluster, service, range.From, range.To], cancellationToken)
             .ToListAsync(cancellationToken);
     }

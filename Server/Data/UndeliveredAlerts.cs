@@ -22,7 +22,6 @@ public sealed record UndeliveredAlerts(long Retrying, long Failed)
     public static async Task<IReadOnlyDictionary<Guid, UndeliveredAlerts>> ReadAsync(
         NpgsqlDataSource source, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(source);
         var clusters = new Dictionary<Guid, UndeliveredAlerts>();
         await using var command = source.CreateCommand(Query);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);

@@ -11,7 +11,6 @@ public static class DrillPresets
 
     public static IReadOnlyList<DrillPlan> Of(ClusterStatus status)
     {
-        ArgumentNullException.ThrowIfNull(status);
         var voters = status.Topology.Nodes.Where(n => n.Votes > 0).OrderByDescending(n => Runs(status, n)).ThenByDescending(n => n.Priority).ThenBy(n => n.Name, StringComparer.Ordinal).Select(n => n.Name).ToList();
         // Five deadtimes: one to notice, two for promises and views, the rest to look at.
         var seconds = Math.Max(LeastSeconds, (5 * status.Topology.Timing.DeadtimeMs / 1_000) + 1);

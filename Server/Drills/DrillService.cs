@@ -26,8 +26,6 @@ public sealed class DrillService(
 
     public async Task<Answer<ClusterOperation>> StartAsync(Actor actor, string cluster, DrillPlan plan, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
-        ArgumentNullException.ThrowIfNull(plan);
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<ClusterOperation>(cluster);
         if (Mistake(there, plan) is { } mistake)

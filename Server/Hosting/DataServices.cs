@@ -17,7 +17,6 @@ public static class DataServices
     public static async Task<(string ConnectionString, PrivatePostgres? Own)> FindAsync(
         IConfiguration configuration, Action<string>? log, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
         if (configuration.GetConnectionString("Portal") is { Length: > 0 } configured)
             return (configured, null);
         if (configuration["DataDirectory"] is not { Length: > 0 } directory)
@@ -32,7 +31,6 @@ public static class DataServices
     public static async Task<(string ConnectionString, PrivatePostgres? Own)> JoinAsync(
         IConfiguration configuration, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
         if (DatabaseUpgrade.PrivateDirectory(configuration) is { } directory)
         {
             using var noUpgrade = new DatabaseUpgrade(directory).Exclude();

@@ -11,7 +11,6 @@ public static class ListenFailure
     /// <returns>The exit code.</returns>
     public static async Task<int> ExplainAsync(Func<Task> run)
     {
-        ArgumentNullException.ThrowIfNull(run);
         try
         {
             await run();

@@ -10,7 +10,6 @@ public static class PathPrefix
 {
     public static void UsePathPrefix(this IApplicationBuilder app)
     {
-        ArgumentNullException.ThrowIfNull(app);
         var prefix = app.ApplicationServices.GetRequiredService<PublicAddress>().PathBase;
         app.UseCookiePolicy(new CookiePolicyOptions
         {

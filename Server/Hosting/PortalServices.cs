@@ -36,7 +36,6 @@ public static class PortalServices
 
     public static void Add(IServiceCollection services, IConfiguration configuration)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton(new DemonstrationOptions(configuration["Demonstration:Control"], configuration["Demonstration:Cluster"]));
         services.AddSingleton<LiveClusters>();

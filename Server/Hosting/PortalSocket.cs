@@ -11,8 +11,6 @@ public static class PortalSocket
     /// <summary>Listens on the socket besides the URLs that are asked for.</summary>
     public static void Listen(KestrelServerOptions kestrel, IConfiguration configuration)
     {
-        ArgumentNullException.ThrowIfNull(kestrel);
-        ArgumentNullException.ThrowIfNull(configuration);
         if (configuration["UnixSocket"] is not { Length: > 0 } path)
             return;
         path = Path.GetFullPath(path);
@@ -41,7 +39,6 @@ public static class PortalSocket
     /// <summary>Once Kestrel listens: nobody else may connect.</summary>
     public static void Restrict(IConfiguration configuration)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
         if (configuration["UnixSocket"] is { Length: > 0 } path)
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }

@@ -15,7 +15,6 @@ public static class RequestLimits
 
     public static void Add(IServiceCollection services, IConfiguration configuration)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
         var perSecond = configuration.GetValue("Api:RequestsPerSecond", 100);
         services.AddSingleton<StreamLimits>();
         services.AddSingleton<SignInQueue>();

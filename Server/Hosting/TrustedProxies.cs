@@ -16,7 +16,6 @@ public sealed partial class TrustedProxies
 
     public TrustedProxies(IConfiguration configuration)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
         var text = string.Join(',', configuration.GetSection(Setting).AsEnumerable().Select(entry => entry.Value)).Trim(',', ' ');
         if (text == "none")
             return;
@@ -34,7 +33,6 @@ public sealed partial class TrustedProxies
 
     public void Use(IApplicationBuilder app)
     {
-        ArgumentNullException.ThrowIfNull(app);
         // With an empty list the framework would trust everybody.
         if (_networks.Count == 0)
             return;

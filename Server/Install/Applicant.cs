@@ -22,7 +22,6 @@ public sealed record Applicant(string Node, string Host, IReadOnlyList<IPAddress
     /// <param name="form">From node.sh. Up to 0.6.0, that sent only node, agent and replace.</param>
     public static Applicant Of(IFormCollection form)
     {
-        ArgumentNullException.ThrowIfNull(form);
         var addresses = Text("addresses").Split(' ').Select(Shared.Topology.Addresses.Parse).OfType<IPAddress>();
         return new(Text("node"), Text("host"), [.. addresses])
         {
@@ -44,7 +43,6 @@ public sealed record Applicant(string Node, string Host, IReadOnlyList<IPAddress
 
     public IReadOnlyList<string> ByAddressIn(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return [.. topology.Nodes.Where(node => node.Addresses.Any(IsOwn)).Select(node => node.Name)];
     }
 

@@ -26,7 +26,6 @@ public static class GeneratedCertificate
     /// <summary>Not yet valid counts too: the clock may have been wrong when it was made.</summary>
     public static bool IsDue(X509Certificate2 certificate, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(certificate);
         return now > new DateTimeOffset(certificate.NotAfter) - RenewalMargin || now < new DateTimeOffset(certificate.NotBefore);
     }
 

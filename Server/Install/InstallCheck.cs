@@ -18,7 +18,6 @@ public sealed class InstallCheck(EnrollmentTokenStore tokens, AgentStore agents,
     /// </summary>
     public async Task<string> AnswerAsync(string secret, Applicant machine, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(machine);
         if (await tokens.FindAsync(secret, cancellationToken) is not { } token)
             return Refused(Enrolment.UnknownToken);
         var head = enrolment.ClusterOf(token);

@@ -9,8 +9,6 @@ public sealed class NodeCommand(PublicAddress address, AgentDownloads downloads)
     /// <param name="requestUrl">The URL at which the user reached the portal.</param>
     public Answer<CreatedEnrollmentToken> AddTo(Answer<CreatedEnrollmentToken> answer, string requestUrl)
     {
-        ArgumentNullException.ThrowIfNull(answer);
-        ArgumentNullException.ThrowIfNull(requestUrl);
         if (answer.Value is not { } created)
             return answer;
         var url = address.Url ?? requestUrl.TrimEnd('/');

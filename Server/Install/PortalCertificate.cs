@@ -28,7 +28,6 @@ public sealed partial class PortalCertificate
 
     public PortalCertificate(IConfiguration configuration, TimeProvider time, ILogger<PortalCertificate> log)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
         _time = time;
         _log = log;
         _publicHost = Uri.TryCreate(configuration["PublicUrl"], UriKind.Absolute, out var url) ? url.IdnHost : null;
@@ -71,7 +70,6 @@ public sealed partial class PortalCertificate
 
     public void Configure(HttpsConnectionAdapterOptions https)
     {
-        ArgumentNullException.ThrowIfNull(https);
         if (_file is null)
             return;
         https.ServerCertificateSelector = (_, _) => Current().TargetCertificate;

@@ -29,7 +29,6 @@ public sealed class PublicAddress(IConfiguration configuration, PortalCertificat
     /// <summary>The public URL, or else the one that this request used. It has no trailing slash.</summary>
     public string UrlFor(HttpRequest request)
     {
-        ArgumentNullException.ThrowIfNull(request);
         // Other machines cannot use the name by which a local command has come through a Unix socket.
         var socket = request.HttpContext.Features.Get<IConnectionSocketFeature>()?.Socket;
         if (socket?.AddressFamily == AddressFamily.Unix && request.Host.Value == "localhost")

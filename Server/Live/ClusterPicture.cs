@@ -67,7 +67,6 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     public ClusterPicture WithReport(NodeReport report, DateTimeOffset at)
     {
-        ArgumentNullException.ThrowIfNull(report);
         var known = Reports.GetValueOrDefault(report.Node);
         if (known?.Report.Incarnation == report.Incarnation && known.Report.Sequence >= report.Sequence)
             return this; // late or sent twice
@@ -83,7 +82,6 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     /// <summary>Another replica may still hold what the agent said before it restarted and moved on.</summary>
     public ClusterPicture WithReportFromElsewhere(NodeReport report, DateTimeOffset at)
     {
-        ArgumentNullException.ThrowIfNull(report);
         return Reports.TryGetValue(report.Node, out var known) && known.Report.Incarnation != report.Incarnation && known.ArrivedAt > at
             ? this
             : WithReport(report, at);
@@ -101,7 +99,6 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     public ClusterPicture WithOperation(ClusterOperation operation)
     {
-        ArgumentNullException.ThrowIfNull(operation);
         var others = Operations.RemoveAll(o => o.Id == operation.Id);
         return this with { Operations = [.. others.Add(operation).OrderByDescending(o => o.StartedAt).Take(ShownOperations)] };
     }

@@ -24,7 +24,6 @@ public sealed class EventHistory
     /// <summary>With those of <paramref name="events"/> that are not held yet; the oldest beyond <paramref name="limit"/> fall off.</summary>
     public EventHistory With(IReadOnlyList<ClusterEvent> events, int limit)
     {
-        ArgumentNullException.ThrowIfNull(events);
         var held = _events.Select(e => e.Id).ToHashSet();
         var fresh = events.Where(e => held.Add(e.Id)).ToArray();
         if (fresh.Length == 0)

@@ -26,7 +26,6 @@ public sealed record FirstStarts(ImmutableHashSet<string> Subjects, bool IsLoade
     /// <summary>With what runs now, and without what has left the topology. The same instance if that changes nothing.</summary>
     public FirstStarts With(ClusterView view)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var all = Subjects.Contains(FirstStartStore.Everything);
         List<string> groups =
             [.. view.Groups.Where(g => all || Subjects.Contains(Group(g.Name)) || Ran(g, view)).Select(g => Group(g.Name))];

@@ -149,14 +149,12 @@ public sealed class LiveCluster : IDisposable
     /// <summary>An older portal may have stored events with secrets that it did not know.</summary>
     public EventPage WithoutSecrets(EventPage page)
     {
-        ArgumentNullException.ThrowIfNull(page);
         return page with { Events = _redactor.Clean(page.Events) };
     }
 
     /// <summary>A newer head. An older one changes nothing.</summary>
     public bool Revised(ClusterHead head)
     {
-        ArgumentNullException.ThrowIfNull(head);
         lock (_gate)
             _redactor = _redactor.Then(head.Topology);
         return Write(p => head.Version > p.Head.Version ? p.WithHead(head) : p);

@@ -34,7 +34,6 @@ public sealed class LiveClusters : IDisposable
 
     public LiveClusters(TimeProvider time, DemonstrationOptions demonstration)
     {
-        ArgumentNullException.ThrowIfNull(time);
         (_time, _demonstration) = (time, demonstration);
         _soon = time.CreateTimer(_ => SummarizeDelayed(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -65,7 +64,6 @@ public sealed class LiveClusters : IDisposable
     /// <param name="skippedSecrets">Those of the earlier revisions that this replica has not seen.</param>
     public bool Put(ClusterHead head, IEnumerable<string> enrolled, IReadOnlyList<string>? skippedSecrets = null)
     {
-        ArgumentNullException.ThrowIfNull(head);
         LiveCluster? known;
         lock (_writing)
         {

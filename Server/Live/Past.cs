@@ -26,7 +26,6 @@ public sealed partial class Past(
     /// <summary>The newest that was known at that moment; null: nothing is kept of it.</summary>
     public async Task<ClusterStatus?> AtAsync(LiveCluster cluster, DateTimeOffset at, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         if (await pictures.FindAsync(cluster.Head.Id, at, cancellationToken) is not { } found || at - found.Until > LongestGap)
             return null;
         var picture = Continued(found.Status, at < found.Until ? at : found.Until);

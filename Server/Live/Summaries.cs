@@ -8,8 +8,6 @@ public static class Summaries
     /// <summary>True when nobody could see a difference but the age of the newest report, by less than a second.</summary>
     public static bool Same(IReadOnlyList<ClusterSummary> a, IReadOnlyList<ClusterSummary> b)
     {
-        ArgumentNullException.ThrowIfNull(a);
-        ArgumentNullException.ThrowIfNull(b);
         return a.Count == b.Count && a.Zip(b).All(p => Same(p.First, p.Second));
     }
 

@@ -22,7 +22,6 @@ public sealed class FailoverTally
 
     public long Count(ClusterStatus status)
     {
-        ArgumentNullException.ThrowIfNull(status);
         var moves = status.Failovers.Where(HasMoved).Select(s => (Cause: s.Id, Event: EndOf(s))).ToList();
         lock (_counting)
         {

@@ -24,8 +24,6 @@ public sealed class ActionService(
     internal async Task<Answer<ClusterOperation>> StartAsync(
         Actor actor, string cluster, OperationRequest request, bool isStrict, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
-        ArgumentNullException.ThrowIfNull(request);
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<ClusterOperation>(cluster);
         if (request.Kind == OperationKind.RotateKeys)

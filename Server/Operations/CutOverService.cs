@@ -23,7 +23,6 @@ public sealed class CutOverService(
     /// <summary>Why a step cannot be asked of every node now; null: it can.</summary>
     public static Sentence? Absent(ClusterStatus status)
     {
-        ArgumentNullException.ThrowIfNull(status);
         return status.Nodes.Where(n => !n.Connected).Select(n => n.Name).ToList() is [_, ..] away
             ? (Sentence)$"Every node needs a connected agent for this. Missing: {string.Join(", ", away)}."
             : null;
@@ -32,9 +31,6 @@ public sealed class CutOverService(
     public async Task<Answer<ClusterOperation>> StartAsync(
         Actor actor, LiveCluster cluster, OperationRequest request, bool isStrict, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
-        ArgumentNullException.ThrowIfNull(cluster);
-        ArgumentNullException.ThrowIfNull(request);
         var status = cluster.Snapshots.Now;
         if (!actor.Has(Roles.Admin))
             return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Only an admin may take over or hand back.");

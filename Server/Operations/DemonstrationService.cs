@@ -17,7 +17,6 @@ public sealed class DemonstrationService(LiveClusters live, AuditLog audit, Port
     /// <summary>Writes one line. Only names of the topology and known verbs ever get there.</summary>
     public async Task<Answer<bool>> DoAsync(Actor actor, string cluster, string verb, string node, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<bool>(cluster);
         if (demonstration.Control is not { } fifo)

@@ -22,8 +22,6 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
 
     public async Task<Answer<ClusterOperation>> StartAsync(Actor actor, LiveCluster cluster, string why, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
-        ArgumentNullException.ThrowIfNull(cluster);
         if (!actor.Has(Roles.Admin))
             return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Only an admin may rotate keys.");
         if (cluster.Head.IsWatched)
@@ -42,7 +40,6 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
     /// <summary>Every step is what the ring should be, so one that was done already does nothing.</summary>
     public async Task ResumeAsync(OperationRun run)
     {
-        ArgumentNullException.ThrowIfNull(run);
         var id = byte.Parse(run.Context!, CultureInfo.InvariantCulture);
         await StepAsync(run, $"all nodes receive the new key", ring => ring.Keys.Any(k => k.Id == id) ? null : ring with { Keys = [.. ring.Keys, ClusterKeys.NewKey(id)] }, ids => ids.Contains(id));
         await StepAsync(run, $"all nodes send with the new key", ring => ring.SendWith == id ? null : ring with { SendWith = id }, SendsWithIt);

@@ -65,7 +65,6 @@ public sealed class OperationRun : IDisposable
 
     public void Tell(Func<ClusterOperation, ClusterOperation> change)
     {
-        ArgumentNullException.ThrowIfNull(change);
         lock (_changing)
         {
             Now = change(Now);

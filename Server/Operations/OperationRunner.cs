@@ -68,7 +68,6 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
 
     public async Task<Answer<ClusterOperation>> CancelAsync(Actor actor, string cluster, Guid id, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<ClusterOperation>(cluster);
         var run = _running.TryGetValue(id, out var ours) && ours.ClusterId == head.Id ? ours : null;

@@ -26,7 +26,6 @@ public sealed class SupportReport(
 
     public async Task<(string Name, byte[] Content)> WriteAsync(LiveCluster cluster, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         var (head, status, now) = (cluster.Head, cluster.Snapshots.Now, time.GetUtcNow());
         var nodes = await Task.WhenAll(status.Nodes.Select(node => OfNodeAsync(cluster, node.Name, cancellationToken)));
         var history = await events.PageAsync(head.Id, head.Name, new(Limit: EventStore.MaxPage), cancellationToken);

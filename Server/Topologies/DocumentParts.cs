@@ -42,7 +42,6 @@ public sealed class DocumentParts(ClusterTopology topology)
 
     public JsonNode? Find(PartAddress address)
     {
-        ArgumentNullException.ThrowIfNull(address);
         var service = Service(address.Parent);
         return List(address.List, address.Parent)?.FirstOrDefault(e => KeyIn(service, e!) == address.Name);
     }
@@ -50,8 +49,6 @@ public sealed class DocumentParts(ClusterTopology topology)
     /// <summary>Puts an entry in the place of the one with that name, or at the end. False: the parent is not there.</summary>
     public bool Put(PartAddress address, JsonObject entry)
     {
-        ArgumentNullException.ThrowIfNull(address);
-        ArgumentNullException.ThrowIfNull(entry);
         if (List(address.List, address.Parent) is not { } list)
             return false;
         if (Find(address) is { } before)
@@ -84,7 +81,6 @@ public sealed class DocumentParts(ClusterTopology topology)
     /// <summary>What an entry goes by: its name, or a real server's address:port.</summary>
     public string? KeyOf(JsonNode entry, string? parent)
     {
-        ArgumentNullException.ThrowIfNull(entry);
         return KeyIn(Service(parent), entry);
     }
 

@@ -16,7 +16,6 @@ public sealed class ImportService(TopologyService topologies)
     /// <summary>The report, with the topology's secrets hidden.</summary>
     public async Task<Answer<ImportReport>> PreviewAsync(Actor actor, ImportRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         var read = Read(request);
         if (read.Value is not { Topology: { } topology } report)
             return read;

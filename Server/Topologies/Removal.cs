@@ -9,8 +9,6 @@ public static class Removal
     /// <summary>Why it is not done without being asked for by force; null: nothing is held.</summary>
     public static PortalError? Refusal(ClusterStatus status, PartAddress part)
     {
-        ArgumentNullException.ThrowIfNull(status);
-        ArgumentNullException.ThrowIfNull(part);
         var running = status.Nodes.SelectMany(n => (n.Report?.Groups ?? []).Where(g => g.State == GroupState.Started).Select(g => (Node: n.Name, g.Group)));
         IReadOnlyList<Sentence> held = part.List switch
         {

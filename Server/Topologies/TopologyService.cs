@@ -42,7 +42,6 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
 
     public async Task<Answer<ClusterInfo>> CreateAsync(Actor actor, ClusterTopology topology, string why, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         var problems = CreationProblems(topology);
         if (HasErrors(problems))
             return Answers.Invalid<ClusterInfo>(problems);
@@ -57,7 +56,6 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     /// <summary>What <see cref="CreateAsync"/> would add, and which rules are broken.</summary>
     public async Task<TopologyPlan> PlanCreationAsync(Actor actor, ClusterTopology topology, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         var problems = CreationProblems(topology);
         if (!HasErrors(problems))
             problems.InsertRange(0, await DuplicatesAsync(actor, topology, cancellationToken));
@@ -117,7 +115,6 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     /// <summary>Commits a new revision when the edit was made from the newest one.</summary>
     public async Task<Answer<RevisionInfo>> SaveAsync(TopologyEdit edit, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(edit);
         var (cluster, prepared) = (edit.Cluster, await PrepareAsync(edit, cancellationToken));
         if (prepared.Error is { } error)
             return new(null, error);
@@ -172,7 +169,6 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
 
     public async Task<Answer<bool>> DeleteAsync(Actor actor, string cluster, string etag, bool force, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<bool>(cluster);
         var held = ClusterJudge.Summary(there.Snapshots.Now, time.GetUtcNow()).Addresses.Where(a => a.Node is not null).Select(a => $"{a.Address} on {a.Node}").ToList();

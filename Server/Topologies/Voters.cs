@@ -14,8 +14,6 @@ public static class Voters
     /// <summary>The nodes whose agents may not know yet who votes now.</summary>
     public static IReadOnlyList<string> Behind(ClusterHead head, ClusterStatus status)
     {
-        ArgumentNullException.ThrowIfNull(head);
-        ArgumentNullException.ThrowIfNull(status);
         // A picture from before the change does not show whom it sent away.
         return status.Cluster.Revision < head.VotersSince
             ? [.. head.Topology.Nodes.Select(n => n.Name)]
@@ -26,7 +24,6 @@ public static class Voters
     /// <param name="previous">The topology before the last change of voters. A return to its voters adds no third generation.</param>
     public static PortalError? Refusal(ClusterHead head, ClusterTopology after, ClusterStatus status, ClusterTopology? previous = null)
     {
-        ArgumentNullException.ThrowIfNull(head);
         return VoterSet.Differs(head.Topology, after) && (previous is null || VoterSet.Differs(previous, after))
             && Behind(head, status) is { Count: > 0 } behind
             ? PortalError.Of(Codes.Conflict, $"Revision {head.VotersSince} changed the voters, and {string.Join(", ", behind)} may not have it yet. A second change of voters could cause split-brain. "

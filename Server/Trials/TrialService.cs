@@ -51,7 +51,6 @@ public sealed class TrialService(RolloutServices portal, OperationRunner runner)
     /// <summary>The last portal may have committed the outcome, and died before it could store the operation's end.</summary>
     public async Task ResumeAsync(OperationRun run)
     {
-        ArgumentNullException.ThrowIfNull(run);
         var baseline = StoredJson.Read<StagedBaseline>(run.Context!);
         var next = await portal.Revisions.FindAsync(run.ClusterId, baseline.Revision + 1, CancellationToken.None);
         if (next is { Info.By: not PortalRollout.Author })

@@ -12,8 +12,6 @@ public static class ReadinessInputs
 {
     public static int Of(ClusterStatus status, ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(status);
-        ArgumentNullException.ThrowIfNull(topology);
         var hash = new HashCode();
         hash.Add((status.Cluster.Revision, status.RevisionHash, KnownLeases.SecondsLeft(status) is null));
         foreach (var report in ClusterView.Of(status).Reports)

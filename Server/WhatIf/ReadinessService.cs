@@ -16,7 +16,6 @@ public sealed class ReadinessService : IDisposable
     /// <summary>The readiness of the cluster as it stands now. A new result also goes into its status.</summary>
     public async Task<FailoverReadiness> OfAsync(LiveCluster cluster, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         return Current(cluster, Inputs(cluster)) ?? await AloneAsync(() =>
         {
             var status = cluster.Snapshots.Now;

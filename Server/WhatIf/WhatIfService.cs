@@ -18,7 +18,6 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
 
     public async Task<Answer<WhatIfAnswer>> AskAsync(string cluster, WhatIfQuestion question, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(question);
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<WhatIfAnswer>(cluster);
         if (question.Seconds is < 1 or > MostSeconds)
@@ -47,7 +46,6 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
     /// <summary>Makes a prediction from how the cluster stands now.</summary>
     public Task<T> PredictAsync<T>(LiveCluster cluster, Func<Prediction, T> ask, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         return AloneAsync(() => ask(new Prediction(cluster.Snapshots.Now, cluster.Head.Topology, cancellationToken)), cancellationToken);
     }
 

@@ -15,7 +15,6 @@ public static class Allowance
     /// <summary>The least allowance that names these impacts.</summary>
     public static string NeededFor(IReadOnlyList<Impact> impacts)
     {
-        ArgumentNullException.ThrowIfNull(impacts);
         return impacts.Any(Lasts) ? Stop : impacts.Count > 0 ? Interruption : None;
     }
 

@@ -19,7 +19,6 @@ public sealed record PortalError(string Code, string Message, IReadOnlyList<Vali
     public static PortalError Of(string code, Sentence said, IReadOnlyList<ValidationProblem>? problems = null,
         IReadOnlyList<TopologyChange>? theirs = null)
     {
-        ArgumentNullException.ThrowIfNull(said);
         return new PortalError(code, Sentence.Text(said), problems, theirs) { Said = said };
     }
 }
@@ -58,7 +57,6 @@ public static class Answers
 
     public static Answer<TTo> As<TFrom, TTo>(this Answer<TFrom> answer, Func<TFrom, TTo> map)
     {
-        ArgumentNullException.ThrowIfNull(answer);
         return answer.Error is { } error ? new(default, error) : new(map(answer.Value!), null);
     }
 }

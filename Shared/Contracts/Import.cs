@@ -111,7 +111,6 @@ public sealed record ImportNote(string Word, string Message)
 
     public static ImportNote Of(string word, Sentence said)
     {
-        ArgumentNullException.ThrowIfNull(said);
         return new ImportNote(word, said.ToString()) { Said = said };
     }
 }
@@ -135,7 +134,6 @@ public sealed record ValidationProblem(string Pointer, string Code, string Messa
 
     public static ValidationProblem Of(string pointer, string code, Sentence said, string severity = "error")
     {
-        ArgumentNullException.ThrowIfNull(said);
         return new ValidationProblem(pointer, code, Sentence.Text(said), severity) { Said = said };
     }
 }

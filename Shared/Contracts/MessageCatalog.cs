@@ -23,7 +23,6 @@ public static class MessageCatalog
     /// <summary>The argument numbers of a wording in the order in which they appear.</summary>
     public static int[] Placeholders(string wording)
     {
-        ArgumentNullException.ThrowIfNull(wording);
         return [.. wording.Split('{').Skip(1).Where(rest => rest is [>= '0' and <= '9', '}', ..]).Select(rest => rest[0] - '0')];
     }
 

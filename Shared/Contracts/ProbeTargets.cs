@@ -11,7 +11,6 @@ public sealed record ProbeTargets(long Revision, ClusterTopology Topology)
     /// <param name="url">The probe's own. If it leads to a VIP, it becomes its check of that service, or else of the group.</param>
     public static ProbeTargets Of(long revision, ClusterTopology topology, Uri? url)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var written = topology.Groups.Where(group => group.ClientCheck is not null).Select(g => g.Name).ToHashSet(StringComparer.Ordinal);
         topology = DefaultClientChecks.AddForProbe(topology);
         var (groups, services, own) = (new List<Group>(), new List<VirtualService>(), CheckOf(url));

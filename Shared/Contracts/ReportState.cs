@@ -9,8 +9,6 @@ public static class ReportState
     /// <summary>True if the reports differ in nothing that a verdict, an alert or an operation depends on.</summary>
     public static bool Same(NodeReport a, NodeReport b)
     {
-        ArgumentNullException.ThrowIfNull(a);
-        ArgumentNullException.ThrowIfNull(b);
         return SameLists(a, b) && Same(a.Membership, b.Membership) && Same(a.Table, b.Table) && Same(a.CutOver, b.CutOver) && b == a with
         {
             Sequence = b.Sequence,

@@ -36,7 +36,6 @@ public sealed record PeeringReport(string Name, string Neighbour, string State)
 
     public bool Carries(string address)
     {
-        ArgumentNullException.ThrowIfNull(address);
         return address.Contains(':', StringComparison.Ordinal) ? CarriesIpv6 : CarriesIpv4;
     }
 }

@@ -42,7 +42,6 @@ public sealed class Sentence : IEquatable<Sentence>
     /// <summary>Several sentences, one after the other; it has no template of its own.</summary>
     public static Sentence Join(IEnumerable<Sentence> sentences)
     {
-        ArgumentNullException.ThrowIfNull(sentences);
         var joined = new Sentence(0, 4);
         foreach (var sentence in sentences)
             joined.AppendFormatted(sentence);
@@ -60,7 +59,6 @@ public sealed class Sentence : IEquatable<Sentence>
     /// </summary>
     public static string Text(Sentence sentence)
     {
-        ArgumentNullException.ThrowIfNull(sentence);
         // Reports convert the same sentence every second.
         return sentence._text ??= KeyedText.LinkedCopy(sentence.ToString(), sentence);
     }
@@ -114,7 +112,6 @@ public sealed class Sentence : IEquatable<Sentence>
     /// <param name="between">What stands between sentences.</param>
     public string In(Func<string, string?> translate, string between)
     {
-        ArgumentNullException.ThrowIfNull(translate);
         string[] filled = [.. Arguments.Select(a => a is Sentence sentence ? sentence.In(translate, between) : (string)a)];
         if (_parts.TrueForAll(p => p.Filled is Sentence))
             return string.Join(between, filled);
@@ -124,8 +121,6 @@ public sealed class Sentence : IEquatable<Sentence>
     /// <summary>Puts texts into the gaps of a template, in one pass: they may hold braces themselves.</summary>
     public static string Fill(string template, IReadOnlyList<string> filled)
     {
-        ArgumentNullException.ThrowIfNull(template);
-        ArgumentNullException.ThrowIfNull(filled);
         var text = new StringBuilder();
         for (var i = 0; i < template.Length; i++)
         {

@@ -24,7 +24,6 @@ public static class SupportArchive
 
     public static byte[] Pack(string folder, IEnumerable<SupportFile> files, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(files);
         using var packed = new MemoryStream();
         using (var tar = new TarWriter(new GZipStream(packed, CompressionLevel.Optimal), TarEntryFormat.Pax))
         {

@@ -27,7 +27,6 @@ public sealed class HandBack(ClusterTopology topology, CutOverNodes nodes)
     /// <exception cref="CutOverException">As for <see cref="RunAsync"/>.</exception>
     public async Task ResumeAsync(CutOverCheckpoint checkpoint)
     {
-        ArgumentNullException.ThrowIfNull(checkpoint);
         if (checkpoint.Stage == CutOverStage.Preflight)
         {
             await RunAsync();

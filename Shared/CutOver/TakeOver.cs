@@ -34,7 +34,6 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
     /// <exception cref="CutOverException">As for <see cref="RunAsync"/>.</exception>
     public async Task ResumeAsync(CutOverCheckpoint checkpoint)
     {
-        ArgumentNullException.ThrowIfNull(checkpoint);
         if (checkpoint.Stage == CutOverStage.Undoing)
             throw await UndoAsync(Sentence.Reported(checkpoint.Failure), handBack => handBack.ResumeUndoAsync(checkpoint));
         if (checkpoint.Stage == CutOverStage.Preflight)

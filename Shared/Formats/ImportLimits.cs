@@ -23,7 +23,6 @@ public static class ImportLimits
     /// <summary>The first reason why the request is not read at all; null if there is none.</summary>
     public static ValidationProblem? Check(ImportRequest request)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (request.Files is not { Count: > 0 })
             return ValidationProblem.Of("/files", "missing", $"Name at least one file.");
         if (request.Files.Count > MaxFiles)

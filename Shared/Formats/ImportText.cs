@@ -10,14 +10,12 @@ public static class ImportText
 
     public static bool HasErrors(ImportReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         return report.Topology is null || report.Problems.Any(p => p.Severity == "error");
     }
 
     /// <summary>The start of a report: the groups, what will behave differently, the other warnings, and the open questions.</summary>
     public static IEnumerable<string> Summary(ImportReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         return [.. Groups(report), .. Findings(report)];
     }
 

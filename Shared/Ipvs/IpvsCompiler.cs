@@ -13,8 +13,6 @@ public static class IpvsCompiler
     /// <param name="isUp">Whether a server of a service answers; asked only where a check decides.</param>
     public static IpvsTable Compile(ClusterTopology topology, IEnumerable<string> groups, Func<VirtualService, RealServer, bool> isUp)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(groups);
         var names = groups.ToHashSet(StringComparer.Ordinal);
         var services = topology.Groups.Where(g => names.Contains(g.Name)).SelectMany(g => ServicesOf(topology, g)).Distinct();
         return new IpvsTable([.. services.Select(s => Compile(s, isUp))]);
@@ -26,8 +24,6 @@ public static class IpvsCompiler
     /// </summary>
     public static IReadOnlyList<VirtualService> ServicesOf(ClusterTopology topology, Group group)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(group);
         var directors = group.Resources.OfType<DirectorResource>().ToList();
         var named = directors.SelectMany(d => d.VirtualServices).ToHashSet(StringComparer.Ordinal);
         var takesOwn = directors.Exists(d => d.VirtualServices.Count == 0);
@@ -39,7 +35,6 @@ public static class IpvsCompiler
     /// <summary>The group whose director holds each virtual service, by the service's name. A service that none holds is missing.</summary>
     public static IReadOnlyDictionary<string, Group> Holders(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var holders = new Dictionary<string, Group>(StringComparer.Ordinal);
         foreach (var group in topology.Groups)
         {
@@ -53,8 +48,6 @@ public static class IpvsCompiler
     /// <summary>One service with its destinations.</summary>
     public static IpvsServiceEntry Compile(VirtualService service, Func<VirtualService, RealServer, bool> isUp)
     {
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(isUp);
         var destinations = new List<IpvsDestination>();
         foreach (var server in service.RealServers)
         {
@@ -76,7 +69,6 @@ public static class IpvsCompiler
     /// <summary>What identifies a service in the kernel.</summary>
     public static IpvsServiceKey Key(VirtualService service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         if (service.Fwmark is { } mark)
             return new IpvsServiceKey(IpvsProtocol.Tcp, null, 0, (uint)mark, FwmarkIsIpv6(service));
         var address = IPAddress.Parse(service.Address!);
@@ -88,15 +80,11 @@ public static class IpvsCompiler
 
     public static IpvsDestinationKey DestinationKey(VirtualService service, RealServer server)
     {
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(server);
         return new IpvsDestinationKey(IPAddress.Parse(server.Address), (ushort)(server.Port == 0 ? service.Port : server.Port));
     }
 
     public static IpvsDestinationKey FallbackKey(VirtualService service, FallbackServer fallback)
     {
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(fallback);
         return new IpvsDestinationKey(IPAddress.Parse(fallback.Address), (ushort)(fallback.Port == 0 ? service.Port : fallback.Port));
     }
 

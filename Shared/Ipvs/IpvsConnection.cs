@@ -16,7 +16,6 @@ public sealed record IpvsConnection(string Protocol, IPEndPoint Client, IPEndPoi
     /// </summary>
     public static IpvsConnection? Parse(string line)
     {
-        ArgumentNullException.ThrowIfNull(line);
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words.Length < 9 || Endpoint(words[1], words[2]) is not { } client || Endpoint(words[3], words[4]) is not { } service || Endpoint(words[5], words[6]) is not { } destination)
             return null;

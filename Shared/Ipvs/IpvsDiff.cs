@@ -12,9 +12,6 @@ public static class IpvsDiff
     /// <param name="owned">Services that may be deleted; all others are foreign and left alone.</param>
     public static IReadOnlyList<IpvsOperation> Compute(IpvsTable actual, IpvsTable desired, IReadOnlySet<IpvsServiceKey> owned)
     {
-        ArgumentNullException.ThrowIfNull(actual);
-        ArgumentNullException.ThrowIfNull(desired);
-        ArgumentNullException.ThrowIfNull(owned);
         var operations = new List<IpvsOperation>();
         var present = actual.Services.ToDictionary(s => s.Service.Key);
         foreach (var entry in desired.Services)
@@ -55,8 +52,6 @@ public static class IpvsDiff
     /// <exception cref="InvalidOperationException">The kernel would refuse it: EEXIST, ESRCH or ENOENT in its words.</exception>
     public static IpvsTable Apply(IpvsTable table, IEnumerable<IpvsOperation> operations)
     {
-        ArgumentNullException.ThrowIfNull(table);
-        ArgumentNullException.ThrowIfNull(operations);
         var services = table.Services.ToList();
         foreach (var operation in operations)
         {

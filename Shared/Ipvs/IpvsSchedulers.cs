@@ -25,7 +25,6 @@ public static class IpvsSchedulers
     /// <summary>Whether a flag may be given to a scheduler: sh-… to sh alone, mh-… to mh alone.</summary>
     public static bool FlagFits(string flag, string scheduler)
     {
-        ArgumentNullException.ThrowIfNull(flag);
         var dash = flag.IndexOf('-', StringComparison.Ordinal);
         return flag.StartsWith("flag-", StringComparison.Ordinal) || (dash > 0 && flag[..dash] == scheduler);
     }

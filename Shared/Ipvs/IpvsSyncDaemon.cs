@@ -27,7 +27,6 @@ public sealed record IpvsSyncDaemon
     /// <summary>Whether a daemon that the kernel shows is the one asked for: the kernel fills in what was left open.</summary>
     public bool IsMetBy(IpvsSyncDaemon shown)
     {
-        ArgumentNullException.ThrowIfNull(shown);
         return shown.State == State && shown.Interface == Interface && shown.SyncId == SyncId
             && (MaxLength == 0 || shown.MaxLength == MaxLength) && (Group is null || Group.Equals(shown.Group))
             && (Port == 0 || shown.Port == Port) && (Ttl == 0 || shown.Ttl == Ttl);

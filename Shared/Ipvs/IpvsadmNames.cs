@@ -14,7 +14,6 @@ public sealed record IpvsadmNames(Func<IPAddress, string?> Host, Func<ushort, Ip
     /// <summary>address:port, [address]:port. Ports of a firewall mark belong to no protocol and stay numbers.</summary>
     public string Endpoint(IPAddress address, ushort port, IpvsProtocol? protocol)
     {
-        ArgumentNullException.ThrowIfNull(address);
         var host = Host(address) ?? address.ToString();
         var name = (protocol is { } known ? Port(port, known) : null) ?? port.ToString(CultureInfo.InvariantCulture);
         return address.AddressFamily is AddressFamily.InterNetworkV6 ? $"[{host}]:{name}" : $"{host}:{name}";

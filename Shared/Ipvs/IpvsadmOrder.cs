@@ -13,7 +13,6 @@ public static class IpvsadmOrder
 {
     public static IpvsTable Sort(IpvsTable table)
     {
-        ArgumentNullException.ThrowIfNull(table);
         var services = Sort(table.Services, (a, b) => Compare(a.Service.Key, b.Service.Key));
         return new IpvsTable([.. services.Select(s => s with { Destinations = Sort(s.Destinations, (a, b) => Compare(a.Key.Address, a.Key.Port, b.Key.Address, b.Key.Port)) })]);
     }

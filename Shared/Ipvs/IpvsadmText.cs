@@ -14,7 +14,6 @@ public static class IpvsadmText
     /// <param name="thresholds">Also what ipvsadm forgets there but reads: -x and -y.</param>
     public static string Save(IpvsTable table, IpvsadmNames? names = null, bool thresholds = false)
     {
-        ArgumentNullException.ThrowIfNull(table);
         names ??= IpvsadmNames.Numeric;
         var text = new StringBuilder();
         foreach (var (service, destinations) in table.Services)
@@ -43,7 +42,6 @@ public static class IpvsadmText
     /// <summary>The mask of a persistent service as -M takes it; null when it is the single client.</summary>
     public static string? MaskText(IpvsService service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         if (service.Netmask == (service.Key.Ipv6 ? 128 : uint.MaxValue))
             return null;
         if (service.Key.Ipv6)
@@ -56,7 +54,6 @@ public static class IpvsadmText
     /// <summary>What ipvsadm prints after the scheduler's name, e.g. <c>(sh-port) persistent 300 mask 255.255.255.0 pe sip ops</c>.</summary>
     public static string Flags(IpvsService service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         var words = new List<string>();
         if (IpvsSchedulers.FlagsText(service.Flags, service.Scheduler) is { Length: > 0 } flags)
             words.Add($"({flags})");
@@ -87,7 +84,6 @@ public static class IpvsadmText
     /// <summary>--tun-info: the type, the port of gue, and whether checksums are made.</summary>
     public static string Tunnel(IpvsDestination destination)
     {
-        ArgumentNullException.ThrowIfNull(destination);
         var checksum = destination.TunnelChecksum switch { IpvsTunnelChecksum.Checksum => "+c", IpvsTunnelChecksum.Remote => "r+c", _ => "-c" };
         return (destination.Forwarding, destination.TunnelType) switch
         {

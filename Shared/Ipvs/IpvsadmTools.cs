@@ -9,8 +9,6 @@ public static class IpvsadmTools
     /// <param name="engines">--persistent-conn: with the names and data of persistence engines.</param>
     public static string Connections(IEnumerable<IpvsConnection> connections, IpvsadmNames names, bool engines = false)
     {
-        ArgumentNullException.ThrowIfNull(connections);
-        ArgumentNullException.ThrowIfNull(names);
         var text = new StringBuilder("IPVS connection entries\npro expire state       source             virtual            destination");
         text.Append(engines ? "        pe name          pe_data\n" : "\n");
         foreach (var c in connections)
@@ -28,13 +26,11 @@ public static class IpvsadmTools
 
     public static string Timeouts(IpvsTimeouts timeouts)
     {
-        ArgumentNullException.ThrowIfNull(timeouts);
         return string.Create(CultureInfo.InvariantCulture, $"Timeout (tcp tcpfin udp): {timeouts.Tcp} {timeouts.TcpFin} {timeouts.Udp}\n");
     }
 
     public static string Daemons(IEnumerable<IpvsSyncDaemon> daemons)
     {
-        ArgumentNullException.ThrowIfNull(daemons);
         var text = new StringBuilder();
         foreach (var d in daemons.OrderBy(d => d.State))
         {

@@ -10,7 +10,6 @@ public sealed class ServerNodes
 
     public ServerNodes(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var names = topology.Nodes.Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
         var named = topology.VirtualServices.SelectMany(s => s.RealServers).Where(r => r.Name is not null && names.Contains(r.Name));
         var addresses = topology.Nodes.SelectMany(n => n.Addresses.Select(a => (a.Address, Node: n.Name)));
@@ -24,7 +23,6 @@ public sealed class ServerNodes
     /// <summary>The node's name; null: the topology does not tell.</summary>
     public string? Of(RealServer server)
     {
-        ArgumentNullException.ThrowIfNull(server);
         return IPAddress.TryParse(server.Address, out var address) ? _nodes.GetValueOrDefault(address) : null;
     }
 }

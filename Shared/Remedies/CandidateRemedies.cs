@@ -8,7 +8,6 @@ public static class CandidateRemedies
     /// <summary>For a candidate of a view's plan, which names the cause of a standby.</summary>
     public static Sentence? For(CandidateReport candidate)
     {
-        ArgumentNullException.ThrowIfNull(candidate);
         var (reason, node) = (candidate.Reason, candidate.Node);
         return reason == "standby" ? StandbyCause.Remedy(candidate.Condition, node) : For(reason, node);
     }

@@ -12,7 +12,6 @@ public static class StandbyCause
     /// <summary>Null: if the node is in standby, online ends that. A revoked agent gets no commands, even before it is dismissed.</summary>
     public static string? Of(ClusterStatus status, string node)
     {
-        ArgumentNullException.ThrowIfNull(status);
         if (status.Nodes.FirstOrDefault(other => other.Name == node) is { } agent && (agent is { Enrolled: false, Connected: false }
             || agent.Report?.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Dismissed) == true))
             return Dismissed;

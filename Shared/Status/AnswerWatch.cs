@@ -33,7 +33,6 @@ public sealed class AnswerWatch(IReadOnlyList<ExpectedAnswer> expected, Func<Exp
 
     internal MissingAnswer? Look(ClusterView view, TimeSpan at, Func<string, bool> isFollowed)
     {
-        ArgumentNullException.ThrowIfNull(view);
         Unproven.Clear();
         _runsSince = view.Groups.SelectMany(group => group.Reports).Where(on => on.Report.State == GroupState.Started)
             .Select(on => (on.Report.Group, on.Node)).Distinct().ToDictionary(key => key, key => _runsSince.GetValueOrDefault(key, at));

@@ -158,7 +158,6 @@ public sealed class ClusterView
     /// <summary>At the time of the snapshot. The portal publishes a new one whenever a report grows too old.</summary>
     public static ClusterView Of(ClusterStatus status)
     {
-        ArgumentNullException.ThrowIfNull(status);
         return Of(status, status.At);
     }
 
@@ -166,7 +165,6 @@ public sealed class ClusterView
     /// <param name="earlier">The problems of the previous snapshot. Those that still exist keep their start time.</param>
     public static ClusterStatus Judged(ClusterStatus status, IReadOnlyList<ClusterProblem>? earlier)
     {
-        ArgumentNullException.ThrowIfNull(status);
         var view = new ClusterView(status with { Problems = earlier }, status.At);
         var judged = status with
         {
@@ -187,7 +185,6 @@ public sealed class ClusterView
     /// <summary>The name of the drill during which a group's owner lost its peers, if any.</summary>
     public string? DrillOf(FailoverStory story)
     {
-        ArgumentNullException.ThrowIfNull(story);
         if (story.Cause is not (OrderCause.NodeLost or EventKind.QuorumLost or EventKind.LeaseLost))
             return null;
 

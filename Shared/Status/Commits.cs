@@ -11,7 +11,6 @@ public static class Commits
     /// <param name="stays">By node: its copy still runs afterwards.</param>
     public static Sentence? WouldStop(ClusterView view, string clone, Func<string, bool> stays)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (MayCommitAlone(view, clone))
             return null;
         var running = view.Reports.SelectMany(report => report.Copies ?? [], (report, copy) => (report.Node, Copy: copy))

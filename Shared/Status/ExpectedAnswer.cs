@@ -18,7 +18,6 @@ public sealed record ExpectedAnswer(string Group, string Address, string? Servic
     /// <summary>What the change stops testing is left out.</summary>
     public static IReadOnlyList<ExpectedAnswer> Of(ClusterView before, ClusterTopology after)
     {
-        ArgumentNullException.ThrowIfNull(before);
         var (was, now) = (Subjects(before.Status.Topology).ToLookup(one => (one.Vip.Address, one.Service)), Subjects(after).ToList());
         var (byAddress, byName) = (now.ToLookup(one => (one.Vip.Address, one.Service)), now.ToLookup(one => (one.Vip.Name, one.Service)));
         var pinged = before.Observers.SelectMany(report => report.Observations ?? [])

@@ -19,8 +19,6 @@ public sealed class FreshAnswers(ClusterView before)
     /// <summary>Null: nothing is left to wait for.</summary>
     public Sentence? WaitsFor(ClusterView now, IEnumerable<GroupView> groups)
     {
-        ArgumentNullException.ThrowIfNull(now);
-        ArgumentNullException.ThrowIfNull(groups);
         var moved = groups.Where(group => group.Owners is [var owner, ..] && owner != before.OwnerOf(group.Name))
             .Select(group => group.Name).ToHashSet(StringComparer.Ordinal);
         var missing = Answers.Look(now, now.Status.At - before.Status.At, moved.Contains);

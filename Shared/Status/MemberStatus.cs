@@ -9,8 +9,6 @@ public static class MemberStatus
     /// <param name="reports">At least one. The first is that of the node that has asked.</param>
     public static ClusterStatus Of(ClusterTopology topology, IReadOnlyList<NodeReport> reports)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(reports);
         var (at, newest) = (reports[0].At, reports.MaxBy(report => report.RevisionNumber)!);
         return new()
         {

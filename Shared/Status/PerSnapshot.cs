@@ -15,7 +15,6 @@ public sealed class PerSnapshot<T>(Func<ClusterStatus, DateTimeOffset, T> tell)
 
     public T Of(ClusterStatus status, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(status);
         var fresh = FreshCount(status, now);
         if (_told.TryGetValue(status, out var known) && known.Fresh == fresh)
             return known.Value;

@@ -12,7 +12,6 @@ public static class PlacementWords
     /// <inheritdoc cref="Wait"/>
     public static Sentence? WaitReason(PlacementReport plan)
     {
-        ArgumentNullException.ThrowIfNull(plan);
         var on = plan.WaitingOn;
         return plan.WaitingFor switch
         {
@@ -46,7 +45,6 @@ public static class PlacementWords
     /// <param name="reports">The detail is in the report of the node that the group would return to.</param>
     public static string? Failback(PlacementReport plan, IEnumerable<NodeReport> reports)
     {
-        ArgumentNullException.ThrowIfNull(plan);
         if (plan.Candidates.FirstOrDefault(c => c.Reason == "not-ready") is not { Node: var node })
             return null;
         var cause = reports.Where(r => r.Node == node).SelectMany(r => r.Conditions)
@@ -59,7 +57,6 @@ public static class PlacementWords
     /// <summary>Why the group would not fail over by itself, and the remedy; null when it would.</summary>
     public static string? Risk(PlacementReport plan)
     {
-        ArgumentNullException.ThrowIfNull(plan);
         if (plan.Risk is not { } risk)
             return null;
         var why = risk.Reason switch
@@ -76,8 +73,6 @@ public static class PlacementWords
     /// <param name="throughPortal">The reader has asked a portal, and not a node.</param>
     public static string Remedy(PlacementReport plan, RemedyReport remedy, bool throughPortal)
     {
-        ArgumentNullException.ThrowIfNull(plan);
-        ArgumentNullException.ThrowIfNull(remedy);
         var (node, program) = (remedy.Node ?? "", "clusterportal");
         var isRetried = plan.WaitingFor == WaitReasons.NoCandidate && plan.Candidates.Any(c => c.Reason == "failed");
         var advice = PlacementRemedies.For(remedy, plan.Group);

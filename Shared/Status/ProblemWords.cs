@@ -19,7 +19,6 @@ public static class ProblemWords
     /// <summary>The plan whose remedies would end this problem; null if the coordinator names none.</summary>
     public static PlacementReport? PlanOf(ClusterView view, ClusterProblem problem)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return problem is { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked }
             && view.Group(problem.Subject) is { Plan: { Remedies.Count: > 0 } plan } group
             && Diagnosis.CopyRules.RemedyFor(view, group) is null
@@ -31,7 +30,6 @@ public static class ProblemWords
     /// <param name="throughPortal">The reader has asked a portal, and not a node.</param>
     public static string Remedy(ClusterProblem problem, bool throughPortal)
     {
-        ArgumentNullException.ThrowIfNull(problem);
         const string program = "clusterportal";
         return problem.Remedy.Message + problem.Remedy.Action switch
         {

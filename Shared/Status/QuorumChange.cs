@@ -20,7 +20,6 @@ public sealed record QuorumChange(IReadOnlyList<string> WaitingFor, int Needed, 
 
     internal static QuorumChange? Pending(ClusterView view, ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         if (topology.Quorum is { Policy: QuorumPolicy.TwoNode or QuorumPolicy.Ping } or { NoQuorum: NoQuorumPolicy.Ignore })
             return null;
         var revision = view.Status.Cluster.Revision;
@@ -38,7 +37,6 @@ public sealed record QuorumChange(IReadOnlyList<string> WaitingFor, int Needed, 
     /// <summary>The topology with a quorum rule that decides as the one in force does, for simulations.</summary>
     public ClusterTopology InForce(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return RisksSplitBrain
             ? topology with { Quorum = new() { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } }
             : topology with

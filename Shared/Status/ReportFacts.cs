@@ -21,15 +21,12 @@ public static class ReportFacts
 
     public static bool Runs(this NodeReport report, string group)
     {
-        ArgumentNullException.ThrowIfNull(report);
         return report.Groups.Any(g => g.Group == group && g.State == GroupState.Started);
     }
 
     /// <summary>How many of a running group's resources, counted from the first, are in service.</summary>
     public static int InService(this GroupReport report, Group declared)
     {
-        ArgumentNullException.ThrowIfNull(report);
-        ArgumentNullException.ThrowIfNull(declared);
         return Math.Min(declared.Resources.Count, declared.Resources.TakeWhile(resource => resource.Name != report.RunsUpTo).Count() + 1);
     }
 
@@ -40,7 +37,6 @@ public static class ReportFacts
     /// <summary>The VIPs that are set and open in the VIP filter.</summary>
     public static IEnumerable<string> HeldAddresses(this NodeReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         return report.Addresses.Where(a => a is { Set: true, GateOpen: true }).Select(a => a.Address);
     }
 
@@ -57,7 +53,6 @@ public static class ReportFacts
     /// <summary>Why a router or a cloud does not, or would not, send the group's traffic to the node; null: no fault is known.</summary>
     public static ConditionReport? DeliveryFault(this NodeReport report, string group)
     {
-        ArgumentNullException.ThrowIfNull(report);
         return report.Conditions.FirstOrDefault(c =>
             c.Group == group && c is { RulesOut: true, Kind: ConditionReport.RoutingKind or ConditionReport.DeliveryKind });
     }
@@ -65,7 +60,6 @@ public static class ReportFacts
     /// <summary>The node has something that a cleanup of the group clears.</summary>
     public static bool NeedsCleanup(this NodeReport report, string group)
     {
-        ArgumentNullException.ThrowIfNull(report);
         return report.Groups.Any(g => g.Group == group && g.NeedsCleanup())
             || report.Conditions.Any(c => c.Group == group && c.IsYield())
             || (report.Observations ?? []).Any(seen => seen.Group == group && seen.Owner is not null && seen.Failure.MayBeFirewall())

@@ -11,8 +11,6 @@ public static class RevisionMatch
     /// <summary>The node holds a later revision than the portal, or another one of the same number.</summary>
     public static bool IsUnknown(ClusterStatus status, NodeReport report)
     {
-        ArgumentNullException.ThrowIfNull(status);
-        ArgumentNullException.ThrowIfNull(report);
         return report.RevisionNumber > status.Cluster.Revision
             || (report.RevisionNumber == status.Cluster.Revision
                 && status.RevisionHash is { } hash && report.RevisionHash is { Length: > 0 } held && held != hash);

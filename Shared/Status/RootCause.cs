@@ -21,7 +21,6 @@ public sealed record RootCause(ClusterProblem Problem, IReadOnlyList<ClusterProb
     /// <param name="problems">Causes before their effects.</param>
     public static IReadOnlyList<RootCause> Of(IReadOnlyList<ClusterProblem> problems)
     {
-        ArgumentNullException.ThrowIfNull(problems);
         var roots = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (var (i, problem) in problems.Index())
             roots[problem.Key] = problem.Causes.Select(cause => roots.GetValueOrDefault(cause, i)).Append(i).Min();

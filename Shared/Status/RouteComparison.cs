@@ -10,8 +10,6 @@ public static class RouteComparison
     /// <summary>The node has the routes that its peers need, and those that the owner has lost.</summary>
     public static bool ReachesClients(ClusterView view, GroupView group, string node)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(group);
         return view.ReportOf(node)?.Routes is not { } own || (Lacking(view, group, node) is null
             && !view.Deciding.SelectMany(report => report.Traffic ?? [])
                 .Any(port => port.Group == group.Name && IPNetwork.TryParse(port.LostRoute, out var lost) && Best(own, lost) is []));
@@ -22,8 +20,6 @@ public static class RouteComparison
     /// </summary>
     public static string? UnreachedClients(ClusterView view, GroupView group, string vip, string node)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(group);
         return Pairs(view, group, node).FirstOrDefault(one => one is { Own: [], Route.UsedBy: { } used } && ClientCheck.IsSame(used, vip))
             .Route?.Network;
     }

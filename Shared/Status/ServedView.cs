@@ -48,7 +48,6 @@ public sealed class ServedView
     /// <summary>The problem is <c>not-served</c>, and a critical cause already reports that outage.</summary>
     public static bool IsExplained(ClusterView view, ClusterProblem problem)
     {
-        ArgumentNullException.ThrowIfNull(view);
         return problem is { Code: ProblemCode.NotServed }
             && view.Problems.Any(cause =>
                 cause.Severity == ProblemSeverity.Critical && problem.Causes.Contains(cause.Key, StringComparer.Ordinal));

@@ -26,7 +26,6 @@ public sealed class ServerHealth
     /// <summary>The real servers that take new connections while they pass their check.</summary>
     public static IEnumerable<RealServer> Candidates(VirtualService service)
     {
-        ArgumentNullException.ThrowIfNull(service);
         return service.RealServers.Where(server => server is { Weight: > 0, Drain: false }
             && (server.Check ?? service.Check).Type != CheckType.Off);
     }
@@ -36,8 +35,6 @@ public sealed class ServerHealth
 
     public CheckState StateOf(VirtualService service, RealServer server)
     {
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(server);
         return (server.Check ?? service.Check).Type == CheckType.On ? CheckState.Up : StateOf(IpvsCompiler.ServerName(service, server));
     }
 

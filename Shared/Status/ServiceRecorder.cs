@@ -12,8 +12,6 @@ public static class ServiceRecorder
 
     public static RecentService With(this RecentService recent, ClusterView view)
     {
-        ArgumentNullException.ThrowIfNull(recent);
-        ArgumentNullException.ThrowIfNull(view);
         var tested = view.Served.All.ToLookup(seen => seen.Group, StringComparer.Ordinal);
         return new(
             view.Groups.DistinctBy(group => group.Name, StringComparer.Ordinal)

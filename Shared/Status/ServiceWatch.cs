@@ -41,8 +41,6 @@ public sealed class ServiceWatch
 
     public ServiceWatch(ClusterView before, TopologyPlan plan, long revision)
     {
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(plan);
         (_before, _plan, _revision) = (before.WithoutWatch, plan, revision);
         _known = new(_before.Problems.Select(KeyOf), StringComparer.Ordinal);
     }
@@ -63,7 +61,6 @@ public sealed class ServiceWatch
     /// <summary>The problems that have appeared since the change, causes first.</summary>
     public IEnumerable<string> Reasons(ClusterView now)
     {
-        ArgumentNullException.ThrowIfNull(now);
         now = now.WithoutWatch;
         var problems = now.Problems.Where(problem => problem.Severity > ProblemSeverity.Info && !_known.Contains(KeyOf(problem)));
         string[] lost = _watch?.Missing is { IsLost: true } missing ? [missing.Text.ToString()] : [];
@@ -74,7 +71,6 @@ public sealed class ServiceWatch
     /// <param name="age">Of the change.</param>
     public ServiceResult? Next(ClusterView now, TimeSpan age)
     {
-        ArgumentNullException.ThrowIfNull(now);
         now = now.WithoutWatch;
         if (age > Longest)
             return ServiceResult.Unknown;

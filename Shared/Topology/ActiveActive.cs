@@ -12,7 +12,6 @@ public static class ActiveActive
     /// <summary>The nodes that the topology wants to announce the group's VIPs.</summary>
     public static IEnumerable<string> Directors(ClusterTopology topology, Group group)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var witness = topology.Quorum.Policy == QuorumPolicy.Witness ? topology.Quorum.Witness : null;
         return topology.Nodes.Where(node => node.Roles.Contains(NodeRole.Director)).Select(node => node.Name)
             .Where(name => name != witness && Rules.GroupRules.Allowed(group, name));

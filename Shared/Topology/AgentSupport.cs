@@ -12,7 +12,6 @@ public static class AgentSupport
     /// <param name="promotable">It runs with a primary and secondaries.</param>
     public static Sentence? OfOcf(string provider, string type, IReadOnlyDictionary<string, string> parameters, bool promotable = false)
     {
-        ArgumentNullException.ThrowIfNull(parameters);
         var instead = provider switch
         {
             "heartbeat" => ForChecks(type) ?? ForStorage(type, parameters) ?? ForServices(type, parameters, promotable),
@@ -50,7 +49,6 @@ public static class AgentSupport
     /// <summary>Null if the device's agent works as it is configured; otherwise why it does not, and the alternative.</summary>
     public static Sentence? OfFence(FenceDevice device)
     {
-        ArgumentNullException.ThrowIfNull(device);
         var instead = device.Agent switch
         {
             "fence_scsi" when device.PlugParameter != "key" || !device.Nodes.All(device.Plugs.ContainsKey) =>

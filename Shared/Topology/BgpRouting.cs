@@ -32,7 +32,6 @@ public sealed record BgpRouting
 
     public static IEnumerable<IpResource> VipsOf(Group group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         return group.Resources.OfType<IpResource>().Where(vip => vip.Routed == true);
     }
 }

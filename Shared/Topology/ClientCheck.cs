@@ -41,14 +41,12 @@ public sealed record ClientCheck(Group Group, VirtualService? Service, HealthChe
 
     public static bool IsIn(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return topology.Groups.Any(group => group.ClientCheck is not null) || topology.VirtualServices.Any(s => s.ClientCheck is not null);
     }
 
     /// <summary>The checks of a group and of the services that it directs.</summary>
     public static IEnumerable<ClientCheck> Of(ClusterTopology topology, Group group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         if (group.ClientCheck is { } own && VipOf(group, own.Address) is { } vip)
             yield return new(group, Service: null, own, vip);
         foreach (var service in group.Resources.Any(resource => resource is DirectorResource)

@@ -20,7 +20,6 @@ public sealed record CloudBudget(string Provider, string Program, int RequestsPe
     /// <summary>The owner's: as declared, unless the cluster's checks would exceed the budget.</summary>
     public static TimeSpan CheckInterval(ClusterTopology topology, IpResource vip)
     {
-        ArgumentNullException.ThrowIfNull(vip);
         var declared = TimeSpan.FromMilliseconds(vip.MonitorIntervalMs);
         return declared > TimeSpan.Zero && Of(vip) is { } budget && budget.Demand(topology) > budget.RequestsPerHour
             && budget.FairInterval(topology) is var fair && fair > declared ? fair : declared;
@@ -36,7 +35,6 @@ public sealed record CloudBudget(string Provider, string Program, int RequestsPe
 
     private static IEnumerable<IpResource> Vips(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return topology.Groups.Where(group => !group.Disabled).SelectMany(group => group.Resources.OfType<IpResource>())
             .Where(vip => vip is { Attach: not null, Disabled: not true });
     }

@@ -32,7 +32,6 @@ public static partial class DefaultClientChecks
     /// </summary>
     internal static ClusterTopology AddForProbe(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var declared = topology.Groups.SelectMany(group => ClientCheck.Of(topology, group)).ToList();
         var decided = declared.Select(check => check.Group.Name).ToHashSet(StringComparer.Ordinal);
         var left = ClientCheck.MostChecks - declared.Count;
@@ -54,7 +53,6 @@ public static partial class DefaultClientChecks
     /// <summary>The path of a condition on the port of a group's rare check, which can be asked more often than that.</summary>
     public static ClientCheck? HealthPathBeside(ClientCheck rare)
     {
-        ArgumentNullException.ThrowIfNull(rare);
         return ConditionCheck.OfServers(rare.Group).Where(condition => rare.Service is null && condition.Port == rare.Port)
             .Select(condition => rare with { Check = CheckOf(condition) })
             .FirstOrDefault(one => ClientCheck.AsksHealthPath(one.Check) && one.Check.Request != rare.Check.Request

@@ -6,7 +6,6 @@ public static class DirectorRole
     /// <summary>It is a director, or the topology has none. False for a node that the topology lacks.</summary>
     public static bool MayDirect(this ClusterTopology topology, string node)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return topology.Nodes.FirstOrDefault(n => n.Name == node) is { } declared
             && (IsDirector(declared) || !topology.Nodes.Any(IsDirector));
     }

@@ -6,7 +6,6 @@ public static class EnabledResources
     /// <summary>The same instance when no resource is disabled.</summary>
     public static ClusterTopology Of(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return topology.Groups.All(group => ReferenceEquals(Of(group), group))
             ? topology
             : topology with { Groups = [.. topology.Groups.Select(Of)] };
@@ -15,7 +14,6 @@ public static class EnabledResources
     /// <summary>A group whose first resource is disabled is disabled as a whole.</summary>
     public static Group Of(Group group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         var enabled = group.Resources.TakeWhile(resource => resource.Disabled != true).Count();
         if (enabled == group.Resources.Count || group.Disabled)
             return group;

@@ -20,7 +20,6 @@ public sealed partial record ExportStamp(long Revision, string Hash)
 
     public static ExportStamp Of(long revision, string hash)
     {
-        ArgumentNullException.ThrowIfNull(hash);
         return new(revision, hash[..Math.Min(hash.Length, HashLength)]);
     }
 

@@ -6,7 +6,6 @@ public static class FencePlan
     /// <summary>The node's declared levels. If it has none, each of its devices is a level.</summary>
     public static IReadOnlyList<IReadOnlyList<FenceDevice>> Levels(ClusterTopology topology, string node)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var devices = topology.FenceDevices.Where(d => d.Nodes.Contains(node, StringComparer.Ordinal)).ToList();
         var declared = topology.FenceLevels?.Where(l => l.Nodes.Contains(node, StringComparer.Ordinal)).ToList() ?? [];
         if (declared.Count == 0)

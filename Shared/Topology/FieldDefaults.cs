@@ -10,7 +10,6 @@ public static class FieldDefaults
     /// <summary>The defaults that a schema states: not the empty ones, and not objects, whose own fields have them.</summary>
     public static IEnumerable<(string Field, JsonNode Value)> Of(JsonTypeInfo type)
     {
-        ArgumentNullException.ThrowIfNull(type);
         var unset = Unset(type);
         return type.Properties.Where(field => !IsRequired(field) && IsStated(unset[field.Name]))
             .Select(field => (field.Name, unset[field.Name]!.DeepClone()));

@@ -8,7 +8,6 @@ public static class GroupConditions
     /// <summary>The order is the same on all nodes: heartbeats name a condition by its position.</summary>
     public static IReadOnlyList<NodeCondition> Of(Group group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         return group.Resources.Any(IsStoredScript)
             ? [.. group.Conditions ?? [], .. group.Resources.Where(IsStoredScript).Cast<CommandResource>().Select(AsCondition)]
             : group.Conditions ?? [];

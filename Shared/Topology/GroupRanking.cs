@@ -18,7 +18,6 @@ public static class GroupRanking
 
     public static NodePreference? PreferenceOf(this Group group, string? node)
     {
-        ArgumentNullException.ThrowIfNull(group);
         foreach (var preference in group.Preferences)
         {
             if (preference.Node == node)

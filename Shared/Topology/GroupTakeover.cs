@@ -16,7 +16,6 @@ public static class GroupTakeover
     /// <summary>The first exclusive block device, virtual machine or primary role: a second copy of it corrupts data.</summary>
     public static Resource? DataOf(Group group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         return group.Resources.FirstOrDefault(resource => OutlivesAgent(resource) && resource.Has(ResourceTraits.HoldsData));
     }
 
@@ -25,8 +24,6 @@ public static class GroupTakeover
 
     private static bool IsOpen(ClusterTopology topology, Group group)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(group);
         return topology is { FenceDevices.Count: 0, Nodes.Count: > 1, Quorum.NoQuorum: NoQuorumPolicy.Stop }
             && group.Resources.Any(OutlivesAgent);
     }

@@ -14,7 +14,6 @@ public sealed class HttpStatuses
     /// <summary>Null unless it names at least one code, and only codes from 100 to 599.</summary>
     public static HttpStatuses? Parse(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         var ranges = new List<(int First, int Last)>();
         foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {

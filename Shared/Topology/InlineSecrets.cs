@@ -50,7 +50,6 @@ public static class InlineSecrets
 
     private static string Rewrite(string text, Syntax syntax, Func<string, string, string> change)
     {
-        ArgumentNullException.ThrowIfNull(text);
         StringBuilder? result = null;
         var (at, copied) = (0, 0);
         while (text.AsSpan(at).IndexOfAny(NameLetters) is >= 0 and var skipped)

@@ -16,7 +16,6 @@ public static class LiveMigration
     /// <summary>By default <c>qemu:///system</c> becomes <c>qemu+ssh://NODE/system</c>.</summary>
     public static string TargetUri(VmResource machine, string node)
     {
-        ArgumentNullException.ThrowIfNull(machine);
         if (machine.MigrationUri is { } uri)
             return uri.Replace(NodePlaceholder, node, StringComparison.Ordinal);
         var parts = machine.Hypervisor.Split("://", 2);

@@ -11,7 +11,6 @@ public static class LocalInterfaces
     /// <summary>The topology with every interface named as it is on that node. Apply it once: two names may be exchanged.</summary>
     public static ClusterTopology On(ClusterTopology topology, string node)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         if (topology.Nodes.FirstOrDefault(n => n.Name == node)?.Interfaces is not { Count: > 0 } names)
             return topology;
         var local = new InterfaceNames(names);
@@ -25,8 +24,6 @@ public static class LocalInterfaces
     /// <summary>Whether the node sends and receives heartbeats on the path.</summary>
     public static bool Uses(Node node, HeartbeatPath path)
     {
-        ArgumentNullException.ThrowIfNull(node);
-        ArgumentNullException.ThrowIfNull(path);
         return path.Interface != None && !(node.Interfaces is { } names && Omits(names, path));
     }
 

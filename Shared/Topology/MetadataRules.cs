@@ -18,8 +18,6 @@ public static class MetadataRules
 
     public static IEnumerable<ValidationProblem> Check(OcfResource resource, AgentMetadata metadata, string at)
     {
-        ArgumentNullException.ThrowIfNull(resource);
-        ArgumentNullException.ThrowIfNull(metadata);
         var agent = AgentName(resource.Provider, resource.Type);
         // The agents' shared library reads these itself.
         var given = resource.Parameters.Where(p => p.Key is not ("trace_ra" or "trace_file" or "trace_dir" or "OCF_CHECK_LEVEL"));
@@ -40,8 +38,6 @@ public static class MetadataRules
 
     public static IEnumerable<ValidationProblem> Check(FenceDevice device, AgentMetadata metadata, string at)
     {
-        ArgumentNullException.ThrowIfNull(device);
-        ArgumentNullException.ThrowIfNull(metadata);
         static string Plain(string name) => name.Trim().Replace('-', '_');
         var given = device.Parameters.Where(p => !IsSupplied(p.Key) && !p.Key.StartsWith("pcmk_", StringComparison.Ordinal));
         var known = metadata.Parameters

@@ -9,7 +9,6 @@ public static class MountSource
     /// <summary>The source as one argument of mount(8): the OCF agent's <c>-L name</c> becomes <c>LABEL=name</c>.</summary>
     public static string Argument(string device)
     {
-        ArgumentNullException.ThrowIfNull(device);
         foreach (var (option, tag) in Options)
         {
             if (device.StartsWith(option, StringComparison.Ordinal))

@@ -17,7 +17,6 @@ public static class ProblemLimits
     /// <summary>Messages and pointers quote the document, where one name may have megabytes.</summary>
     public static string Shortened(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         return Shortened(text, LongestText);
     }
 

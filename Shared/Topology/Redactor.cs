@@ -61,7 +61,6 @@ public sealed class Redactor
 
     public NodeReport Clean(NodeReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         return _newestFirst.Length == 0 ? report : report with
         {
             Groups = CleanGroups(report.Groups),
@@ -88,7 +87,6 @@ public sealed class Redactor
 
     public NodeEvent Clean(NodeEvent happened)
     {
-        ArgumentNullException.ThrowIfNull(happened);
         return !happened.Data.Values.Any(Holds) ? happened : happened with { Data = CleanData(happened.Data) };
     }
 
@@ -97,7 +95,6 @@ public sealed class Redactor
 
     public CommandResult Clean(CommandResult result)
     {
-        ArgumentNullException.ThrowIfNull(result);
         return result with
         {
             Error = Clean(result.Error),

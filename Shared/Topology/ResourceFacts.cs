@@ -18,7 +18,6 @@ public static class ResourceFacts
 
     private static ResourceDescriptor Of(Resource resource)
     {
-        ArgumentNullException.ThrowIfNull(resource);
         return ResourceDescriptor.Of(resource);
     }
 }

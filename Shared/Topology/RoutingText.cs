@@ -7,7 +7,6 @@ public static class RoutingText
 {
     public static string Of(RouteResource route)
     {
-        ArgumentNullException.ThrowIfNull(route);
         return Line(
             route.Type?.ToString().ToLowerInvariant(), route.Destination, Option("via", route.Via), Option("dev", route.Interface),
             route.OnLink is true ? "onlink" : null, Option("src", route.Source), Option("metric", route.Metric),
@@ -16,7 +15,6 @@ public static class RoutingText
 
     public static string Of(RuleResource rule)
     {
-        ArgumentNullException.ThrowIfNull(rule);
         return Line(
             Option("from", rule.From), Option("to", rule.To), Option("fwmark", rule.Fwmark), Option("iif", rule.IncomingInterface),
             Option("oif", rule.OutgoingInterface), Option("table", rule.Table) ?? Option("table", rule.TableName ?? "main"),
@@ -25,7 +23,6 @@ public static class RoutingText
 
     public static bool IsIpv6(RuleResource rule)
     {
-        ArgumentNullException.ThrowIfNull(rule);
         return (rule.From ?? rule.To)?.Contains(':', StringComparison.Ordinal) ?? rule.Ipv6 is true;
     }
 

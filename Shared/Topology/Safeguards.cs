@@ -6,8 +6,6 @@ public static class Safeguards
     /// <summary>Unchanged if no node has an address.</summary>
     public static ClusterTopology WithSecondPath(ClusterTopology topology, Func<Node, string?> addressOf)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(addressOf);
         if (topology.Nodes.All(node => string.IsNullOrEmpty(addressOf(node))))
             return topology;
         var path = new HeartbeatPath { Name = "second", Kind = PathKind.Unicast };

@@ -6,7 +6,6 @@ public sealed record SecretMark(string Owner, string Parameter)
 {
     public static IEnumerable<SecretMark> In(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return topology.Groups.SelectMany(g => g.Resources).OfType<OcfResource>()
             .SelectMany(ocf => Of(SecretPlaces.Owner(ocf), ocf.SecretParameters))
             .Concat(topology.FenceDevices.SelectMany(device => Of(SecretPlaces.Owner(device), device.SecretParameters)));
@@ -15,7 +14,6 @@ public sealed record SecretMark(string Owner, string Parameter)
     /// <summary>The topology with those of the marks added whose parameters it has.</summary>
     public static ClusterTopology AddTo(ClusterTopology topology, IEnumerable<SecretMark> marks)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var wanted = marks.ToHashSet();
         return wanted.Count == 0 ? topology : topology with
         {

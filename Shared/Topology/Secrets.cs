@@ -15,7 +15,6 @@ public static class Secrets
     /// <summary>Whether a parameter of this name is a secret even if nobody has marked it.</summary>
     public static bool IsSecret(string property)
     {
-        ArgumentNullException.ThrowIfNull(property);
         var name = property.Trim().Replace('-', '_');
         return Array.Exists(Marks, mark => name.Contains(mark, StringComparison.OrdinalIgnoreCase))
             || Array.Exists(Endings, ending => name.EndsWith(ending, StringComparison.OrdinalIgnoreCase));
@@ -27,7 +26,6 @@ public static class Secrets
     /// <param name="others">What they mark as secret is hidden too.</param>
     public static ClusterTopology Hide(ClusterTopology topology, params ReadOnlySpan<ClusterTopology?> others)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var hidden = SecretPlaces.Rewrite(topology, _ => TopologyDiff.Blot, others);
         return hidden with { Alerts = hidden.Alerts with { Webhooks = [.. hidden.Alerts.Webhooks.Select(HideWebhook)] } };
     }

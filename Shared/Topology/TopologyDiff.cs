@@ -19,7 +19,6 @@ public static class TopologyDiff
     /// <param name="marks">Of other revisions. These parameters are hidden as well.</param>
     public static IReadOnlyList<TopologyChange> Compute(ClusterTopology? before, ClusterTopology after, IEnumerable<SecretMark> marks)
     {
-        ArgumentNullException.ThrowIfNull(after);
         if (before is not null)
             (before, after) = WithoutEqualServices(before, after);
         var changes = new List<TopologyChange>();
@@ -31,7 +30,6 @@ public static class TopologyDiff
     /// <summary>What names each entry; one that is named twice, or not at all, goes by its place.</summary>
     public static List<string> Keys(JsonArray list)
     {
-        ArgumentNullException.ThrowIfNull(list);
         return Unique(list.Select(entry => Key(field => entry!.AsObject()[field]?.ToString())));
     }
 

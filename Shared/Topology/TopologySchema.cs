@@ -16,7 +16,6 @@ public static class TopologySchema
     /// <summary>What a field of the topology means; null for a field of anything else.</summary>
     public static string? DescriptionOf(JsonPropertyInfo field)
     {
-        ArgumentNullException.ThrowIfNull(field);
         return TopologyDescriptions.Of(field.DeclaringType, field.Name);
     }
 

@@ -33,7 +33,6 @@ public sealed partial class AgentProcess
 
     public AgentProcess(Cluster cluster, Machine machine, NodeStart start)
     {
-        ArgumentNullException.ThrowIfNull(start);
         (_cluster, _machine) = (cluster, machine);
         Incarnation = start.Incarnation;
         IsReplacement = start.Handover is not null;
@@ -92,8 +91,6 @@ public sealed partial class AgentProcess
 
     public void TakeOver(AgentProcess old, NodeHandover handover)
     {
-        ArgumentNullException.ThrowIfNull(old);
-        ArgumentNullException.ThrowIfNull(handover);
         Lease.Inherit(old.Lease);
         _groups.TakeOver(handover, _machine.Topology);
         Begin(handover.Groups.Where(group => group.State == GroupState.Started).Select(group => group.Group));
@@ -102,7 +99,6 @@ public sealed partial class AgentProcess
     /// <summary>Groups whose services an earlier life left running.</summary>
     public void Find(NodeStart start)
     {
-        ArgumentNullException.ThrowIfNull(start);
         var (leftRunning, unstopped) = (start.LeftRunning, start.Unstopped);
         foreach (var group in _machine.Topology.Groups.Where(group => unstopped.Any(left => left.Group == group.Name)))
             _groups.FindUnstopped(group);
@@ -163,7 +159,6 @@ public sealed partial class AgentProcess
     /// <summary>Only while the process lives, and not before it goes on.</summary>
     public void Guarded(Action action)
     {
-        ArgumentNullException.ThrowIfNull(action);
         if (!Alive)
             return;
         if (Paused)

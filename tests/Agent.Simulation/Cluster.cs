@@ -14,7 +14,6 @@ public sealed partial class Cluster
 
     public Cluster(ClusterTopology topology, ulong seed, TextWriter? log = null, int paths = 2)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         _random = new Prng(seed);
         _revisions = [EnabledResources.Of(topology)];
         Paths = paths;
@@ -190,7 +189,6 @@ public sealed partial class Cluster
 
     public static void HandedOver(AgentProcess process, IReadOnlyList<string> notStopped)
     {
-        ArgumentNullException.ThrowIfNull(process);
         // By the revision that it has read: a newer one may still wait behind the request to stop.
         var topology = process.Topology;
         var maintained = topology.Nodes.Any(node => node.Name == process.Machine.Name && node.Maintenance);

@@ -24,7 +24,6 @@ public sealed class Datagram(byte[] bytes, uint key)
     /// <exception cref="InvariantException">What one node encodes another must be able to read.</exception>
     public Heartbeat? Read(HeartbeatReader reader)
     {
-        ArgumentNullException.ThrowIfNull(reader);
         if (reader == _readBy)
             return _reading;
         (_readBy, _reading) = (reader, reader.Read(bytes, out var refusal));

@@ -10,7 +10,6 @@ public static class Expectation
     /// <summary>Null when all is as it must be, else what is not.</summary>
     public static string? Unmet(Cluster cluster)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         var cliques = QuorateCliques(cluster);
         return ForeignVoter(cluster) ?? Misjudged(cluster) ?? cluster.Topology.Groups.Where(group => !group.Disabled)
             .Select(group => group.OnEveryMember ? MissingCopy(cluster, group, cliques)
@@ -24,7 +23,6 @@ public static class Expectation
     /// </summary>
     public static string? Unserved(Cluster cluster)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         var able = cluster.Machines.Where(machine => machine is { Healthy: true, Link: LinkState.Up }).ToList();
         return cluster.Topology.Groups.FirstOrDefault(group => !group.Disabled && !group.OnEveryMember
             && !able.Exists(machine => group.Resources.All(resource => resource is IpResource vip
@@ -37,7 +35,6 @@ public static class Expectation
     /// <summary>The largest sets of nodes that all hear each other and are enough for each of them.</summary>
     public static List<NodeSet> QuorateCliques(Cluster cluster)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         var links = cluster.Links();
         var healthy = NodeSet.None;
         for (var i = 0; i < links.Length; i++)

@@ -27,7 +27,6 @@ public sealed class GateChecker(Cluster cluster)
 
     public void Opened(AgentProcess process, IPAddress address)
     {
-        ArgumentNullException.ThrowIfNull(process);
         Openings++;
         _opened[address] = OpeningsOf(address) + 1;
         cluster.Trace.Add(20, process.Machine.Index, Openings);
@@ -41,7 +40,6 @@ public sealed class GateChecker(Cluster cluster)
     /// <summary>The address may have begun to answer on the machine.</summary>
     public void Appeared(Machine machine, IPAddress address)
     {
-        ArgumentNullException.ThrowIfNull(machine);
         if (!Answers(machine))
             return;
         if (cluster.AllMachines.FirstOrDefault(other => other != machine && Answers(other) && !IsExcused(other)) is { } second
@@ -57,7 +55,6 @@ public sealed class GateChecker(Cluster cluster)
 
     public void Extended(AgentProcess process)
     {
-        ArgumentNullException.ThrowIfNull(process);
         var (machine, until) = (process.Machine, process.Machine.Kernel.Until);
         if (machine.Kernel.Open.Count == 0)
             return;
@@ -75,7 +72,6 @@ public sealed class GateChecker(Cluster cluster)
     /// <summary>The agent is telling its peers that they need not wait for its lease.</summary>
     public void Released(AgentProcess process)
     {
-        ArgumentNullException.ThrowIfNull(process);
         var machine = process.Machine;
         if (!machine.Kernel.Unguarded && _owners.Keys.FirstOrDefault(address => machine.Kernel.Answers(address, machine.Now)) is { } vip)
             throw new InvariantException($"{machine.Name} releases its lease while {vip} answers there (invariant 2)");

@@ -63,7 +63,6 @@ public sealed class LeaseWitness(AgentProcess process)
     /// <summary>Promises are given to a node, not to a process.</summary>
     public void Inherit(LeaseWitness old)
     {
-        ArgumentNullException.ThrowIfNull(old);
         old.Reckon();
         (_until, _pingSince) = (old._until, old._pingSince);
         var names = old._process.Core.Roster;
@@ -82,7 +81,6 @@ public sealed class LeaseWitness(AgentProcess process)
 
     public void Sent(Heartbeat packet)
     {
-        ArgumentNullException.ThrowIfNull(packet);
         var now = _process.Machine.Now;
         _pingSince = packet.ReachesPing || !(packet.Up & _reachPing).IsEmpty ? Instant.Min(_pingSince, now) : Instant.Never;
         if (packet.LeaseReleased)
@@ -114,7 +112,6 @@ public sealed class LeaseWitness(AgentProcess process)
     /// <summary>A promise holds whatever the node makes of the packet that brings it.</summary>
     public void Hear(Heartbeat packet)
     {
-        ArgumentNullException.ThrowIfNull(packet);
         if (ReferenceEquals(_heard[packet.Sender], packet))
             return; // by another path
         _heard[packet.Sender] = packet;
@@ -125,7 +122,6 @@ public sealed class LeaseWitness(AgentProcess process)
     /// <summary>What the node has to act on: not what was overtaken or is not proved.</summary>
     public void Believe(Heartbeat packet)
     {
-        ArgumentNullException.ThrowIfNull(packet);
         _reachPing = packet.ReachesPing && Promise(packet) is not null
             ? _reachPing.With(packet.Sender)
             : _reachPing.Without(packet.Sender);

@@ -66,7 +66,6 @@ public sealed class Network
     /// <summary>One for all whose rosters are alike at this moment.</summary>
     public HeartbeatReader ReaderFor(Roster roster)
     {
-        ArgumentNullException.ThrowIfNull(roster);
         var names = Enumerable.Range(0, roster.Count).Select(node => roster[node]).ToList();
         var key = string.Join(' ', names);
         if (_readers.TryGetValue(key, out var reader))

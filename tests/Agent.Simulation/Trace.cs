@@ -52,7 +52,6 @@ public ref struct LineHandler
 
     public LineHandler(int literalLength, int formattedCount, Trace trace, out bool enabled)
     {
-        ArgumentNullException.ThrowIfNull(trace);
         enabled = _enabled = trace.Logging;
         if (enabled)
             _inner = new DefaultInterpolatedStringHandler(literalLength, formattedCount, CultureInfo.InvariantCulture);

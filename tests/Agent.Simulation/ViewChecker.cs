@@ -20,8 +20,6 @@ public sealed class ViewChecker(Cluster cluster)
 
     public void Sent(AgentProcess process, Heartbeat packet)
     {
-        ArgumentNullException.ThrowIfNull(process);
-        ArgumentNullException.ThrowIfNull(packet);
         var machine = process.Machine;
         _highest.TryGetValue(process.Incarnation, out var before);
         if (packet.HighestTerm < before)

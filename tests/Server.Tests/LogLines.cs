@@ -13,7 +13,6 @@ public sealed class LogLines : ILoggerProvider, ILogger
 
     public void Follow(PortalFixture portal)
     {
-        ArgumentNullException.ThrowIfNull(portal);
         portal.Services.GetRequiredService<ILoggerFactory>().AddProvider(this);
     }
 

@@ -48,7 +48,6 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
     /// <summary>A second portal over the same database, with the same keys.</summary>
     public static Task<PortalFixture> BesideAsync(PortalFixture first)
     {
-        ArgumentNullException.ThrowIfNull(first);
         return OverAsync(first, first.ConnectionString);
     }
 
@@ -123,7 +122,6 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
     /// <summary>Deletes over REST what it has read before.</summary>
     public static async Task<HttpResponseMessage> DeleteAsync(HttpClient client, string path)
     {
-        ArgumentNullException.ThrowIfNull(client);
         using var read = await client.GetAsync(path);
         using var request = new HttpRequestMessage(HttpMethod.Delete, path);
         request.Headers.IfMatch.Add(read.Headers.ETag!);
@@ -159,7 +157,6 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
     /// <summary>Changes the newest topology over REST, as it is read there.</summary>
     public async Task<HttpResponseMessage> ChangeAsync(string cluster, Func<ClusterTopology, ClusterTopology> change)
     {
-        ArgumentNullException.ThrowIfNull(change);
         using var admin = Admin();
         using var read = await admin.GetAsync($"/api/v1/clusters/{cluster}/topology");
         using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{cluster}/topology");

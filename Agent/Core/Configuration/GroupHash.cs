@@ -13,7 +13,6 @@ public static class GroupHash
     /// <summary>FNV-1a over the identities of the resources; never 0, which stands for no resources.</summary>
     public static uint Of(IReadOnlyList<Resource> resources)
     {
-        ArgumentNullException.ThrowIfNull(resources);
         var hash = Basis;
         foreach (var resource in resources)
             hash = With(hash, resource);
@@ -23,8 +22,6 @@ public static class GroupHash
     /// <summary>How many resources of a running group stay untouched by a revision: all if it only appends, else none.</summary>
     public static int Kept(IReadOnlyList<Resource> running, IReadOnlyList<Resource> declared)
     {
-        ArgumentNullException.ThrowIfNull(running);
-        ArgumentNullException.ThrowIfNull(declared);
         return RevisionHistory.SameRun(running, [.. declared.Take(running.Count)]) ? running.Count : 0;
     }
 

@@ -130,7 +130,6 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <summary>Null: it may run. A copy that has diverged would confirm commits that it does not have.</summary>
     public CopyFault? FaultOf(string node, CopyReading copy)
     {
-        ArgumentNullException.ThrowIfNull(copy);
         if (Record is not { } record || copy.IsInMemory || copy.IsPrimary)
             return null;
         // A primary under an agent older than 0.5.0 does not keep the record up to date.

@@ -9,7 +9,6 @@ public static class CopyRatings
     /// <param name="round">As for <see cref="CopyComparison.Compare"/>.</param>
     public static CopyRating Of(CopyComparison copies, string node, CopyPhase phase, int? score, ulong? round, bool isLate)
     {
-        ArgumentNullException.ThrowIfNull(copies);
         var (rating, comparison, clone) = (new CopyRating(score, []), copies.Compare(round, isLate), copies.Clone);
         if (phase == CopyPhase.NeedsRebuild)
             return rating with { Veto = $"{clone} needs a rebuild" };

@@ -64,7 +64,6 @@ public sealed class CopyTracker(string node)
     /// <returns>To be stored in this order, up to the first write that fails.</returns>
     public IReadOnlyList<AttributeValue> Take(CopyComparison copies, CopyReading? reading, bool holdsRole, Instant now)
     {
-        ArgumentNullException.ThrowIfNull(copies);
         var isVacant = !holdsRole && (copies.Primary is null || copies.Round > 0);
         _vacantSince = isVacant ? Instant.Min(_vacantSince, now) : Instant.Never;
         IsLate = isVacant && now - _vacantSince >= RecoveryDeadline;

@@ -17,8 +17,6 @@ public static class AddressEvents
         IEventSink events, string kind, EventSeverity severity, IReadOnlyList<IPAddress> addresses,
         params ReadOnlySpan<(string, string)> data)
     {
-        ArgumentNullException.ThrowIfNull(events);
-        ArgumentNullException.ThrowIfNull(addresses);
         if (addresses.Count > MostListed)
         {
             var more = (addresses.Count - 1).ToString(CultureInfo.InvariantCulture);

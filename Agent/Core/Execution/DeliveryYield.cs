@@ -33,7 +33,6 @@ public sealed class DeliveryYield
     /// <summary>An earlier result says nothing about the group once this differs.</summary>
     public static string SettingsOf(Group group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         return string.Join('\n', group.DeliveredVips().Select(vip => FormattableString.Invariant(
             $"{vip.Address} {vip.Routed} {group.ProbePort} {vip.StartTimeoutMs} {string.Join(' ', vip.Attach ?? [])}")));
     }

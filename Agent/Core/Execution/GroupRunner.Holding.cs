@@ -9,7 +9,6 @@ public sealed partial class GroupRunner
 {
     public void Hold(HoldGroup order)
     {
-        ArgumentNullException.ThrowIfNull(order);
         if (_runs.GetValueOrDefault(order.Group) is not { Phase: RunPhase.Started or RunPhase.Starting } run)
         {
             // Its resumption has just failed, and the core answers this with a stop.

@@ -34,7 +34,6 @@ public sealed partial class GroupRunner(
 
     public void Change(ChangeGroup order)
     {
-        ArgumentNullException.ThrowIfNull(order);
         if (order.Change is GroupChange.Acquire { LeaseEnd: var leaseEnd })
             lease.End = Instant.Max(lease.End, leaseEnd);
         switch (order.Change, _runs.GetValueOrDefault(order.Group))
@@ -72,7 +71,6 @@ public sealed partial class GroupRunner(
     /// <summary>An earlier incarnation left its services running. Its other resources wait for an order.</summary>
     public void Find(Group group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         if (!group.Resources.Any(r => r.EndsWithLease))
         {
             Adopt([(group, 0)]);
@@ -90,15 +88,12 @@ public sealed partial class GroupRunner(
     /// <summary>Any of its resources may run. The core orders the stop.</summary>
     public void FindUnstopped(Group group)
     {
-        ArgumentNullException.ThrowIfNull(group);
         _runs.Add(group.Name, new GroupRun(group.Name, group.Resources) { Phase = RunPhase.Blocked, Started = group.Resources.Count });
     }
 
     /// <summary>Continues where another process of this agent has stopped: addresses, filter and services stay as they are.</summary>
     public void TakeOver(NodeHandover handover, ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(handover);
-        ArgumentNullException.ThrowIfNull(topology);
         lease.End = handover.LeaseEnd;
         Adopt([.. from given in handover.Groups
                   where given.State == GroupState.Started
@@ -109,7 +104,6 @@ public sealed partial class GroupRunner(
 
     public void Renew(RenewLease renewal)
     {
-        ArgumentNullException.ThrowIfNull(renewal);
         if (!vipFilter.Renew(renewal.End))
             ports.Answer(new FilterExpired());
     }
@@ -142,7 +136,6 @@ public sealed partial class GroupRunner(
 
     public void Stop(StopGroup order)
     {
-        ArgumentNullException.ThrowIfNull(order);
         if (!_runs.TryGetValue(order.Group, out var run))
         {
             ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Stopped));
@@ -159,7 +152,6 @@ public sealed partial class GroupRunner(
 
     public void Probe(ProbeGroup order)
     {
-        ArgumentNullException.ThrowIfNull(order);
         if (order.Stages.Count > 0)
             Vips.Stage(order.Stages, () => ports.Answer(new ProbeResult(order, [])));
         else

@@ -30,7 +30,6 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
     /// <summary>At most one report for each group: the first thing that it lacks, or lacked a moment ago.</summary>
     public IReadOnlyList<ConditionReport> Look(IReadOnlyList<Group> groups, Instant now)
     {
-        ArgumentNullException.ThrowIfNull(groups);
         var needs = groups.SelectMany(group => Of(group).Select(n => (Group: group.Name, Need: n.Address, n.Certain))).ToList();
         var places = needs.Count == 0 ? [] : resolve(needs.ConvertAll(need => need.Need));
         var lacking = new Dictionary<string, (string Resource, Sentence Trouble)>(StringComparer.Ordinal);
@@ -94,7 +93,6 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
     /// <summary>Null when the need is met.</summary>
     public static Sentence? Trouble(AddressPlace place)
     {
-        ArgumentNullException.ThrowIfNull(place);
         return place.Address is not { } address ? place.Trouble
             : place.LacksCarrier || place.State == LinkState.Missing ? AddressPlace.TroubleOf(address.Interface, place.State) : null;
     }

@@ -23,7 +23,6 @@ public sealed class PlannedStops(
 
     public void Serve(ServedVips served)
     {
-        ArgumentNullException.ThrowIfNull(served);
         if (served.Vips is [{ OnEveryMember: false }, ..])
             _served[served.Group] = served.Vips;
         else
@@ -37,7 +36,6 @@ public sealed class PlannedStops(
     /// <summary>A group's orders keep their sequence, so a second one ends the wait of the first.</summary>
     public void Take(string group, Effect order, ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         if (_held.Remove(group, out var earlier))
             CarryOut(earlier.Order);
         if (_demoting.Remove(group, out var stop))

@@ -51,7 +51,6 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     /// <summary>The VIPs with one owner that a node may hold: none on a witness, and where there are directors, only there.</summary>
     public static IReadOnlyList<IpResource> VipsOf(ClusterTopology topology, string node)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return !topology.MayDirect(node) || IsWitness(topology, node) ? []
             : [.. topology.Groups.SelectMany(g => g.Resources.OfType<IpResource>()).Where(vip => !vip.OnEveryMember)];
     }
@@ -62,8 +61,6 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     /// <param name="own">VIPs that are addresses of the host itself. The filter would cut the host off.</param>
     public void Install(ClusterTopology topology, string node, IReadOnlySet<IPAddress>? own = null)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-
         // A witness often shares its host with another cluster's agent, and a filter that it finds is that agent's.
         _removed |= _held.Count == 0 && IsWitness(topology, node);
         _retired.UnionWith(_held.Keys);
@@ -81,8 +78,6 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     /// <summary>Stops filtering VIPs that have left both the revision and the host; retries what the kernel refused.</summary>
     public void Tidy(IReadOnlySet<IPAddress> stillSet)
     {
-        ArgumentNullException.ThrowIfNull(stillSet);
-
         // An addition that waits for the kernel may yet set any of them, and that address would then answer without a lease.
         var retired = _additions > 0 ? [] : _retired;
         var gone = retired.Where(address => !_open.Contains(address) && !stillSet.Contains(address)).ToList();
@@ -107,7 +102,6 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     /// <summary>Null, or why none of the addresses may be set: the filter must be in place before the address.</summary>
     public Sentence? Prepare(IReadOnlyList<InterfaceAddress> addresses)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         var moved = false;
         foreach (var address in addresses)
         {
@@ -146,7 +140,6 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     /// <summary>Opens all or none until the lease's end, in one request to the kernel; null, or why not.</summary>
     public Sentence? OpenFor(IReadOnlyList<IPAddress> addresses)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         var left = lease.End - lease.Now;
         if (left < filter.ShortestLease)
             return $"the lease expired before the address was ready";
@@ -176,7 +169,6 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
 
     public void Close(IReadOnlyList<IPAddress> addresses, string reason)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         if (_collecting && reason == Stopped)
         {
             _closing.AddRange(addresses);

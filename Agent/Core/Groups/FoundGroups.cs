@@ -10,7 +10,6 @@ public static class FoundGroups
     /// <param name="ran">What the earlier incarnation recorded through <c>RunnerPorts.Running</c>.</param>
     public static IReadOnlyList<Group> Unedited(ClusterTopology topology, string node, IEnumerable<Group> ran)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var inMaintenance = topology.Nodes.Any(declared => declared.Name == node && declared.Maintenance);
         return [.. ran.Where(run => topology.Groups.FirstOrDefault(group => group.Name == run.Name) is { } declared
             && (inMaintenance || declared.Unmanaged == true) && !RevisionHistory.SameRun(run.Resources, declared.Resources)
@@ -24,7 +23,6 @@ public static class FoundGroups
     /// <summary>The topology by which the agent looks for what was left.</summary>
     public static ClusterTopology AsLeft(ClusterTopology topology, IReadOnlyList<Group> unedited)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return unedited is [] ? topology : topology with
         {
             Groups = [.. topology.Groups.Select(group =>
@@ -39,7 +37,6 @@ public static class FoundGroups
     /// </summary>
     public static IReadOnlyList<string> ToAdopt(ClusterTopology topology, IEnumerable<Group> running)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var found = running.ToList();
         var adopted = found.FindAll(group => !group.OnEveryMember || group.Unmanaged == true
             || group.Resources.Any(resource => resource is OcfResource { Promotable: true }));

@@ -30,11 +30,6 @@ public static class Partitions
         Func<int, int> priority,
         Func<int, string> name)
     {
-        ArgumentNullException.ThrowIfNull(enough);
-        ArgumentNullException.ThrowIfNull(votes);
-        ArgumentNullException.ThrowIfNull(running);
-        ArgumentNullException.ThrowIfNull(priority);
-        ArgumentNullException.ThrowIfNull(name);
         var order = new int[candidates.Count];
         var next = 0;
         foreach (var node in candidates)

@@ -67,7 +67,6 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     /// <summary>By group. A group that is eligible and has no weight is left out.</summary>
     public static IReadOnlyDictionary<string, Eligibility> Of(ClusterTopology topology, IEnumerable<ConditionReport> conditions)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var byGroup = conditions.ToLookup(condition => condition.Group, StringComparer.Ordinal);
         return topology.Groups.Select(group => (group.Name, Sum: Of(group, [.. byGroup[group.Name]]) with
         {

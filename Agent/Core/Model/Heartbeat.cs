@@ -121,7 +121,6 @@ public sealed record Heartbeat
     /// <summary>It differs only in its sequence and echoes, as the packets of a quiet cluster do.</summary>
     public bool Repeats(Heartbeat earlier)
     {
-        ArgumentNullException.ThrowIfNull(earlier);
         return Incarnation == earlier.Incarnation && Revision == earlier.Revision && Lease == earlier.Lease
             && HighestTerm == earlier.HighestTerm
             && Accepted == earlier.Accepted && Proposed == earlier.Proposed && Up == earlier.Up && Partition == earlier.Partition

@@ -23,7 +23,6 @@ public sealed class QuorumRule : IEquatable<QuorumRule>
     /// <param name="unknownVotes">Votes of nodes that the roster has no place for: they count in the total and never answer.</param>
     public QuorumRule(long revision, QuorumTraits traits, int unknownVotes, IReadOnlyList<(int Node, int Votes)> voters)
     {
-        ArgumentNullException.ThrowIfNull(voters);
         (Revision, Traits, UnknownVotes, Total) = (revision, traits, unknownVotes, unknownVotes);
         for (var i = 0; i < voters.Count; i++)
         {

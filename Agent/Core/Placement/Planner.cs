@@ -21,23 +21,18 @@ public static class Planner
     /// <summary>The edit changes more than the end of the group, and only in its VIPs, so the rest keeps running.</summary>
     public static bool EditsVipsInPlace(Group before, Group after)
     {
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(after);
         return before.Resources.Zip(after.Resources, SameRun).Contains(false) && VipEdit.Of(before.Resources, after.Resources) is not null;
     }
 
     /// <inheritdoc cref="Candidacy.IsCandidate"/>
     public static bool IsCandidate(ClusterTopology topology, Group group, string node)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(group);
         return Candidacy.IsCandidate(topology, group, node);
     }
 
     /// <summary>In an order in which each group follows those that it names.</summary>
     public static IReadOnlyList<GroupPlan> Plan(PlacementInput input)
     {
-        ArgumentNullException.ThrowIfNull(input);
         var (order, followers) = (InOrder(input.Groups), input.Followers());
         var nowhere = new Dictionary<string, GroupPlan>(StringComparer.Ordinal);
         while (true)

@@ -41,7 +41,6 @@ public sealed class MemberEdit(
     /// <param name="agree">All of those hold the revision that is edited.</param>
     public RevisionLineage Next(ClusterTopology draft, bool agree)
     {
-        ArgumentNullException.ThrowIfNull(draft);
         var names = current.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal).ToList();
         var kept = draft.Nodes.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         var first = names.FindIndex(name => IsPresent(name) && kept.Contains(name));

@@ -44,7 +44,6 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
     /// <summary>The newest revision held, for others to ask for.</summary>
     public void Hold(RevisionParcel parcel)
     {
-        ArgumentNullException.ThrowIfNull(parcel);
         // A new number settles nothing until the loser has fetched it: members that are still writing it would follow the loser.
         if (parcel.Hash != _held?.Hash)
             _awaited.Clear();
@@ -72,7 +71,6 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
     /// </summary>
     public void HeardStranger(HeartbeatHead head, int path, Instant now)
     {
-        ArgumentNullException.ThrowIfNull(head);
         if (_held is not { IsStandalone: true })
             return;
         if (_request is { } request && (request.Peer, request.Path) == (head.Sender, path))

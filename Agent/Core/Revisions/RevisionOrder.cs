@@ -9,8 +9,6 @@ public static class RevisionOrder
     /// <summary>Within one history: why another revision cannot replace the held one. Null: it can.</summary>
     public static Sentence? Objection(RevisionEnvelope offered, RevisionEnvelope held)
     {
-        ArgumentNullException.ThrowIfNull(offered);
-        ArgumentNullException.ThrowIfNull(held);
         if (offered.Number == held.Number)
             return $"the agent has a different revision {held.Number}, from another history";
         if (offered.Number < held.Number)
@@ -24,8 +22,6 @@ public static class RevisionOrder
     /// <returns>The revision to store, always under a higher number; null: none. A renumbered one needs a new signature.</returns>
     public static RevisionChoice? Choose(RevisionEnvelope held, RevisionEnvelope offered, string self, string sender)
     {
-        ArgumentNullException.ThrowIfNull(offered);
-        ArgumentNullException.ThrowIfNull(held);
         if (offered.Number < held.Number || (offered.Number, offered.Hash) == (held.Number, held.Hash))
             return null;
         var fromMember = Names(held, sender);
@@ -43,8 +39,6 @@ public static class RevisionOrder
     /// <summary>The later revision is known to contain the edit of the earlier one.</summary>
     public static bool Continues(RevisionEnvelope later, RevisionEnvelope earlier)
     {
-        ArgumentNullException.ThrowIfNull(later);
-        ArgumentNullException.ThrowIfNull(earlier);
         return later.Hash == earlier.Hash || later.PreviousHash == earlier.Hash || Ancestor(later, earlier.Hash) is not null;
     }
 

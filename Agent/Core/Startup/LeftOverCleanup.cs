@@ -68,7 +68,6 @@ public sealed class LeftOverCleanup(ILeftOverHost host, string node, bool keep)
     /// <summary>True once the node may join; the results are then complete. Never true of a topology that does not name it.</summary>
     public bool Settle(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         if (_phase is Phase.Unexamined or Phase.DroppedCleared)
             Examine(topology);
         else if (_phase == Phase.Overdue && !_isLastTry)

@@ -30,7 +30,6 @@ public static class ExclusionCodec
 
     public static byte[] Encode(ExclusionNotice notice)
     {
-        ArgumentNullException.ThrowIfNull(notice);
         var body = new byte[LongestNotice];
         var writer = new WireWriter(body);
         writer.Byte(Kind);

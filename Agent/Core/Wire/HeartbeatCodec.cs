@@ -50,8 +50,6 @@ public static class HeartbeatCodec
     /// <exception cref="ArgumentException">A packet beyond the limits, or too small a destination: an error of the caller.</exception>
     public static int Encode(Heartbeat packet, Roster roster, Span<byte> destination)
     {
-        ArgumentNullException.ThrowIfNull(packet);
-        ArgumentNullException.ThrowIfNull(roster);
         if (destination.Length < MaxLength)
             throw new ArgumentException($"A heartbeat may need {MaxLength} bytes, not {destination.Length}.", nameof(destination));
         if (packet.Groups.Length > MaxGroups || packet.Orders.Length > MaxGroups || packet.Echoes.Length > MaxNodes
@@ -66,7 +64,6 @@ public static class HeartbeatCodec
     /// </summary>
     public static Heartbeat? Decode(ReadOnlySpan<byte> bytes, Roster roster, out string? refusal)
     {
-        ArgumentNullException.ThrowIfNull(roster);
         refusal = bytes.Length > MaxLength ? Oversized : null;
         return refusal is null ? new HeartbeatDecoder(bytes, roster).Decode(out refusal) : null;
     }

@@ -21,7 +21,6 @@ public sealed class KeyChoice
     /// </summary>
     public void Choose(ReadOnlySpan<SealKey> ring, int sendWith, Instant now, List<int> chosen)
     {
-        ArgumentNullException.ThrowIfNull(chosen);
         chosen.Clear();
         for (var i = 0; i < ring.Length; i++)
         {

@@ -41,7 +41,6 @@ public sealed class DeclaredServices
 
     public DeclaredServices(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         foreach (var node in topology.Nodes)
         {
             foreach (var address in node.Addresses)

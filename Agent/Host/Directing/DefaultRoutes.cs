@@ -14,7 +14,6 @@ internal sealed class DefaultRoutes(IRoutes routes, DirectorMemory memory)
     /// <exception cref="KernelException">The gateway is not to be had; the route that was there is there again.</exception>
     public IEnumerable<Sentence> Keep(IPAddress gateway)
     {
-        ArgumentNullException.ThrowIfNull(gateway);
         var wanted = Default(gateway, on: null);
         // The kernel lists the one that holds first: the smallest metric.
         var first = routes.List().FirstOrDefault(r => r.Destination.Equals(wanted.Destination));
@@ -31,7 +30,6 @@ internal sealed class DefaultRoutes(IRoutes routes, DirectorMemory memory)
 
     public void Restore(IPAddress gateway)
     {
-        ArgumentNullException.ThrowIfNull(gateway);
         routes.Remove(Default(gateway, on: null));
         if (memory.Notes.Gateways.GetValueOrDefault(gateway.ToString()) is { } former)
             routes.Add(Default(former.Gateway is { } via ? IPAddress.Parse(via) : null, former.Interface, gateway.AddressFamily));

@@ -65,8 +65,6 @@ public sealed partial class Director : IAsyncDisposable
     public Director(string node, IKernel kernel, IIpvs? inMemory, TableMemory table, DirectorMemory memory,
         EventLog events, Action changed, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(kernel);
-        ArgumentNullException.ThrowIfNull(memory);
         _node = node;
         _kernel = kernel;
         (Kind, _ipvs) = inMemory is null || kernel.Ipvs.Available ? (TableKind.Kernel, kernel.Ipvs) : (TableKind.Memory, inMemory);

@@ -9,8 +9,6 @@ public static class DriftText
 {
     public static IEnumerable<Sentence> Of(IpvsTable actual, IpvsOperation repair)
     {
-        ArgumentNullException.ThrowIfNull(actual);
-        ArgumentNullException.ThrowIfNull(repair);
         var service = IpvsadmText.Local(repair.ServiceKey);
         var entry = actual.Services.FirstOrDefault(s => s.Service.Key == repair.ServiceKey);
         switch (repair)

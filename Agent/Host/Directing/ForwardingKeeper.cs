@@ -36,7 +36,6 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory, IIpv
     /// <exception cref="IOException">The disk refuses to remember what was there; then nothing more is changed.</exception>
     public ForwardingFindings Keep(ForwardingPlan plan)
     {
-        ArgumentNullException.ThrowIfNull(plan);
         plan = RouterAdvertisements.KeepIn(plan, kernel, Changes);
         _drift.Clear();
         _trouble.Clear();

@@ -48,9 +48,6 @@ public sealed record ForwardingPlan
     public static ForwardingPlan For(
         IReadOnlyCollection<DeclaredService> services, bool directs, IReadOnlySet<IPAddress> own, Func<IPAddress, string?> interfaceFor)
     {
-        ArgumentNullException.ThrowIfNull(services);
-        ArgumentNullException.ThrowIfNull(own);
-        ArgumentNullException.ThrowIfNull(interfaceFor);
         var settings = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var silent = new HashSet<InterfaceAddress>();
         var tunnels = new HashSet<TunnelEnd>();

@@ -11,8 +11,6 @@ public static class HostRestoration
     /// <returns>What the kernel refused. Those changes stay on record, so a second run tries them again.</returns>
     public static IReadOnlyList<string> Run(IKernel kernel, StateDirectory state)
     {
-        ArgumentNullException.ThrowIfNull(kernel);
-        ArgumentNullException.ThrowIfNull(state);
         var memory = new DirectorMemory(state.DirectorFile);
         if (memory.Notes.Place != BootId.Of(kernel))
             return []; // nothing of an earlier boot is left, so the same services would be another program's

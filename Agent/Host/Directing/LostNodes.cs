@@ -44,8 +44,6 @@ public sealed class LostNodes
     /// </summary>
     public Dictionary<(string Service, string Server), NodeLoss> Servers(ClusterTopology topology, DeclaredServices services)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(services);
         var result = new Dictionary<(string Service, string Server), NodeLoss>();
         if (_lost.Count == 0)
             return result;

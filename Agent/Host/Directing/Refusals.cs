@@ -18,8 +18,6 @@ public sealed class Refusals
     /// <summary>Takes the outcome of operations that were tried. Answers those whose refusal is new.</summary>
     public IReadOnlyList<IpvsRefusal> Take(IReadOnlyList<IpvsOperation> tried, IReadOnlyList<IpvsRefusal> refusals, Instant now)
     {
-        ArgumentNullException.ThrowIfNull(tried);
-        ArgumentNullException.ThrowIfNull(refusals);
         var refused = refusals.Select(r => Place(r.Operation)).ToHashSet();
         foreach (var operation in tried.Where(o => !refused.Contains(Place(o))))
             _entries.Remove(Place(operation));

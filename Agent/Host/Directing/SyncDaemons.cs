@@ -23,8 +23,6 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
     /// <summary>What this director should run.</summary>
     public static IReadOnlyList<IpvsSyncDaemon> For(ClusterTopology topology, IReadOnlySet<string> running)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(running);
         return
         [
             .. from g in topology.Groups
@@ -40,7 +38,6 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
     /// <exception cref="KernelException">They cannot be listed, or one cannot be stopped.</exception>
     public IReadOnlyList<IpvsSyncDaemon> Keep(IReadOnlyList<IpvsSyncDaemon> wanted)
     {
-        ArgumentNullException.ThrowIfNull(wanted);
         var trouble = new List<Sentence>();
         var started = new List<IpvsSyncDaemon>();
         if (wanted.Count > 0 || owned.Count > 0)

@@ -12,9 +12,6 @@ public static class TableChanges
 {
     public static IEnumerable<TableChange> Between(DeclaredService declared, IpvsServiceEntry before, IpvsServiceEntry after)
     {
-        ArgumentNullException.ThrowIfNull(declared);
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(after);
         return Destinations(declared.Service.Name, before.Destinations, after.Destinations, declared.Fallback);
     }
 

@@ -40,7 +40,6 @@ public sealed class TableKeeper(IIpvs ipvs, TableMemory memory, Func<Instant> cl
     /// <summary>Makes this the whole of what is wanted.</summary>
     public IReadOnlyList<IpvsRefusal> Want(IpvsTable table)
     {
-        ArgumentNullException.ThrowIfNull(table);
         var before = Begun();
         _wanted = table.Services.ToDictionary(s => s.Service.Key);
         foreach (var (key, entry) in before)
@@ -53,7 +52,6 @@ public sealed class TableKeeper(IIpvs ipvs, TableMemory memory, Func<Instant> cl
     /// <summary>Changes what is wanted of one service.</summary>
     public IReadOnlyList<IpvsRefusal> Want(IpvsServiceEntry entry)
     {
-        ArgumentNullException.ThrowIfNull(entry);
         var before = Wanted(entry.Service.Key);
         Begun()[entry.Service.Key] = entry;
         return Write(IpvsDiff.Compute(new IpvsTable(before is null ? [] : [before]), new IpvsTable([entry]), new HashSet<IpvsServiceKey>()));
@@ -62,7 +60,6 @@ public sealed class TableKeeper(IIpvs ipvs, TableMemory memory, Func<Instant> cl
     /// <summary>Reads the table and puts right what the policy of its service does not leave to others.</summary>
     public TableFindings Look(Func<IpvsServiceKey, TableDrift> policy)
     {
-        ArgumentNullException.ThrowIfNull(policy);
         var (reading, differences) = ReadSteadily();
         var now = clock();
         _refusals.Keep(differences);

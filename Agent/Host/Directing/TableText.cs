@@ -26,9 +26,6 @@ public static class TableText
     public static TableReport Report(TableKind kind, DeclaredServices services, IpvsReading reading,
         Func<IpvsServiceKey, IReadOnlyList<Sentence>> refused, DateTimeOffset readAt)
     {
-        ArgumentNullException.ThrowIfNull(services);
-        ArgumentNullException.ThrowIfNull(reading);
-        ArgumentNullException.ThrowIfNull(refused);
         if (kind == TableKind.None)
             return new TableReport();
         var there = reading.Table.Services.Select(s => s.Service.Key).ToHashSet();

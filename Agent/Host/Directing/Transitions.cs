@@ -35,7 +35,6 @@ public sealed class Transitions(DirectorNotes notes)
     /// <summary>Forgets services that are declared no more.</summary>
     public void Follow(DeclaredServices services)
     {
-        ArgumentNullException.ThrowIfNull(services);
         foreach (var service in _leaving.Keys.Concat(_returning.Keys).Select(k => k[..k.LastIndexOf(' ')]).Distinct(StringComparer.Ordinal).Where(s => services.Find(s) is null).ToList())
             Forget(service);
     }
@@ -53,10 +52,6 @@ public sealed class Transitions(DirectorNotes notes)
         Func<IpvsDestinationKey, (long Count, Instant At)> connections, Instant now, ICollection<Drained> drained,
         Func<IpvsDestinationKey, bool>? hasFailed = null, bool takesOver = false)
     {
-        ArgumentNullException.ThrowIfNull(declared);
-        ArgumentNullException.ThrowIfNull(wanted);
-        ArgumentNullException.ThrowIfNull(connections);
-        ArgumentNullException.ThrowIfNull(drained);
         if (before is null)
             return wanted;
         var old = before.Destinations.ToDictionary(d => d.Key);

@@ -34,7 +34,6 @@ public sealed class ActionTimeouts(Func<ClusterTopology?> topology)
     public T Declared<T>(T running)
         where T : Resource
     {
-        ArgumentNullException.ThrowIfNull(running);
         var declared = Services.FirstOrDefault(service => service.Name == running.Name && service.Identity == running.Identity)
             ?? _lastDeclared.GetValueOrDefault((running.Name, running.Identity), running);
         return running with

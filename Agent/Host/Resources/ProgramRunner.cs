@@ -81,7 +81,6 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
     private void Start(string group, Resource resource, bool confirms, Action<Sentence?> done)
     {
-        ArgumentNullException.ThrowIfNull(resource);
         _probes.Cancel(group);
         Of(group).Post(GroupConditions.IsStoredScript(resource) ? () => done(null) : () =>
         {
@@ -106,7 +105,6 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     /// <param name="done">On another thread: null once its own kind says that it is stopped, or why that is not certain.</param>
     public void Stop(string group, Resource resource, Action<Sentence?> done)
     {
-        ArgumentNullException.ThrowIfNull(resource);
         EndMonitor(resource); // a status program that hangs would hold the stop up
         _migrations.Abort(group);
         _probes.Cancel(group);
@@ -128,7 +126,6 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
     public void Migrate(MigrateGroup order, Action<Sentence?> done)
     {
-        ArgumentNullException.ThrowIfNull(order);
         _probes.Cancel(order.Group);
         var step = _migrations.Prepare(order, _end.Token);
         Of(order.Group).Post(() =>
@@ -146,7 +143,6 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
     public void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done)
     {
-        ArgumentNullException.ThrowIfNull(order);
         var probe = _probes.Prepare(order, Control, _end.Token);
         Of(order.Group).Post(() =>
         {
@@ -158,7 +154,6 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     /// <summary>Until it is stopped: asks at its interval, and says each time that it stops being well.</summary>
     public void Monitor(string group, Resource resource, Action<GroupFailure> failed)
     {
-        ArgumentNullException.ThrowIfNull(resource);
         if (!GroupConditions.IsStoredScript(resource))
             Of(group).Post(() => Keep(group, resource)); // it may have been adopted
         var monitoring = new CancellationTokenSource();

@@ -54,7 +54,6 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
     /// </summary>
     public static Sentence? Release(Resource resource, Func<Sentence?> stop)
     {
-        ArgumentNullException.ThrowIfNull(stop);
         if (!resource.Has(ResourceTraits.VirtualMachine))
             Release(resource);
         var refusal = stop();

@@ -24,7 +24,6 @@ public sealed class AgentMemory
 
     public AgentMemory(StateDirectory state, AgentIdentity identity, EventLog events)
     {
-        ArgumentNullException.ThrowIfNull(state);
         _state = state;
         Identity = identity;
         _events = events;
@@ -125,7 +124,6 @@ public sealed class AgentMemory
     /// <summary>True: it is the one held, and no longer on trial.</summary>
     public bool Confirm(RevisionEnvelope revision)
     {
-        ArgumentNullException.ThrowIfNull(revision);
         lock (_lock)
         {
             if (Revision is not { OnTrial: true } held || revision.OnTrial || (revision.Number, revision.Hash) != (held.Number, held.Hash))
@@ -147,7 +145,6 @@ public sealed class AgentMemory
     /// <summary>True: it is to be used from now on. A disk that refuses keeps nobody from speaking with the others; it is asked again with the next ring.</summary>
     public bool Accept(KeyRing keys)
     {
-        ArgumentNullException.ThrowIfNull(keys);
         lock (_lock)
         {
             if (keys.Generation > 0 && keys.Generation < Keys?.Generation)

@@ -13,8 +13,6 @@ public readonly record struct RevisionAcceptance(ClusterTopology? Topology, Sent
     /// <param name="held">Null: none yet.</param>
     public static RevisionAcceptance Judge(RevisionEnvelope offered, RevisionEnvelope? held, AgentIdentity identity)
     {
-        ArgumentNullException.ThrowIfNull(offered);
-        ArgumentNullException.ThrowIfNull(identity);
         if (offered.ClusterId != identity.ClusterId)
             return Refuse($"it belongs to cluster {offered.ClusterId:D}, but this agent belongs to {identity.ClusterId:D}");
         switch (RevisionSigning.Verify(offered, identity.PortalKey))

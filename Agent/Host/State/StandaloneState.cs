@@ -76,7 +76,6 @@ public sealed class StandaloneState(string folder)
     /// <summary>For a revision that has got another number.</summary>
     public RevisionEnvelope SignAgain(RevisionEnvelope revision)
     {
-        ArgumentNullException.ThrowIfNull(revision);
         using var key = ECDsa.Create();
         key.ImportPkcs8PrivateKey(ReadKey(), out _);
         var signed = RevisionSigning.Sign(revision.ClusterId, revision.Number, revision.PreviousHash, revision.Document, key);
@@ -86,7 +85,6 @@ public sealed class StandaloneState(string folder)
     /// <summary>Keeps a revision that another has replaced, for a rollback.</summary>
     public void Keep(RevisionEnvelope held)
     {
-        ArgumentNullException.ThrowIfNull(held);
         try
         {
             AtomicFile.WriteJson(FileOf(held.Number), held, ContractJson.Default.RevisionEnvelope);

@@ -13,8 +13,6 @@ public sealed partial class StateDirectory
     /// <param name="writeKeys">Writes what the new identity needs.</param>
     public void Install(AgentIdentity identity, Action writeKeys)
     {
-        ArgumentNullException.ThrowIfNull(identity);
-        ArgumentNullException.ThrowIfNull(writeKeys);
         var former = ReadIdentity();
         if (!identity.IsSameNode(former))
         {

@@ -237,7 +237,6 @@ public sealed partial class StateDirectory
 
     public void WriteKey(ECDsa key)
     {
-        ArgumentNullException.ThrowIfNull(key);
         AtomicFile.Write(KeyFile, key.ExportPkcs8PrivateKey());
     }
 

@@ -97,7 +97,6 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
 
     public void Serve(IReadOnlyList<AddressService> services)
     {
-        ArgumentNullException.ThrowIfNull(services);
         var serving = new List<HeldAddress>(services.Count);
         foreach (var service in services)
         {

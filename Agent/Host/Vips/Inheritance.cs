@@ -43,14 +43,12 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
 
     public bool IsNews(NotifyGroup notify)
     {
-        ArgumentNullException.ThrowIfNull(notify);
         return !_notified.Remove(notify.Group, out var role) || role != notify.Transition;
     }
 
     /// <summary>Without the groups whose addresses must stay.</summary>
     public ClusterTopology Others(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         return _groups.Count == 0 ? topology : topology with { Groups = [.. topology.Groups.Where(g => !_groups.ContainsKey(g.Name))] };
     }
 
@@ -92,7 +90,6 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
 
     public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         if (_unfiltered.Count == 0)
             return filter.Open(addresses, leaseEnd, out refusal);
         refusal = null;

@@ -25,8 +25,6 @@ public static class ServiceAddresses
     /// </summary>
     public static IReadOnlyList<ResolvedAddress> ResolveAll(IReadOnlyList<IpResource> resources, IKernel kernel)
     {
-        ArgumentNullException.ThrowIfNull(resources);
-        ArgumentNullException.ThrowIfNull(kernel);
         var parsed = resources
             .Select(r => (Resource: r, Address: IPAddress.TryParse(r.Address, out var address) ? address : null)).ToList();
         var unnamed = parsed.Where(p => p.Resource.Device is null).Select(p => p.Address).OfType<IPAddress>().Distinct().ToList();
@@ -72,8 +70,6 @@ public static class ServiceAddresses
     /// </summary>
     public static IReadOnlyDictionary<IpResource, InterfaceAddress> Locate(IReadOnlyList<IpResource> resources, IKernel kernel)
     {
-        ArgumentNullException.ThrowIfNull(resources);
-        ArgumentNullException.ThrowIfNull(kernel);
         var found = new Dictionary<IpResource, InterfaceAddress>();
         if (resources.Count == 0)
             return found;

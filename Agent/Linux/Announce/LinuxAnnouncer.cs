@@ -18,8 +18,6 @@ internal sealed class LinuxAnnouncer(LinuxLinks links, IAddresses ownAddresses, 
 
     public void Announce(string interfaceName, IReadOnlyList<IPAddress> addresses, Func<IPAddress, bool> allowed)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
-        ArgumentNullException.ThrowIfNull(allowed);
         if (addresses.Count == 0)
             return;
         var asked = $"announce {addresses[0]} on {interfaceName}";
@@ -62,7 +60,6 @@ internal sealed class LinuxAnnouncer(LinuxLinks links, IAddresses ownAddresses, 
 
     private ILookup<IPAddress, PhysicalAddress> Ask(string interfaceName, IReadOnlyList<IPAddress> addresses, TimeSpan wait, bool inUse)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         if (addresses.Count == 0)
             return NoAnswers;
         var asked = $"ask who has {addresses[0]} on {interfaceName}";

@@ -48,7 +48,6 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
     /// <returns>Null: it is under way. Else how it ended at once: 0, or an errno.</returns>
     public int? Begin(IPEndPoint server, T who, long deadline)
     {
-        ArgumentNullException.ThrowIfNull(server);
         var ipv6 = server.AddressFamily == AddressFamily.InterNetworkV6;
         var socket = Libc.OpenSocket(ipv6 ? InternetAddress.Version6 : InternetAddress.Version4, (int)SocketType.Stream | NonBlockingCloseOnExec, 0);
         if (socket < 0)
@@ -79,7 +78,6 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
     /// <exception cref="KernelException">poll(2) failed.</exception>
     public void Wait(int milliseconds, Action<T, int> ended)
     {
-        ArgumentNullException.ThrowIfNull(ended);
         fixed (PollEntry* entries = _entries)
         {
             if (Libc.Poll(entries, (nuint)(Count + 1), milliseconds) < 0)
@@ -109,7 +107,6 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
     /// <returns>The next deadline; <see cref="long.MaxValue"/>: there is none.</returns>
     public long Expire(long now, Action<T, int> expired)
     {
-        ArgumentNullException.ThrowIfNull(expired);
         var next = long.MaxValue;
         for (var i = Count; i > 0; i--)
         {

@@ -95,7 +95,6 @@ internal sealed class LinuxGate : IGate, IDisposable
 
     public void Install(GatePlan plan)
     {
-        ArgumentNullException.ThrowIfNull(plan);
         if (_plan is not null)
         {
             Apply(plan, null, rewrite: false);
@@ -147,7 +146,6 @@ internal sealed class LinuxGate : IGate, IDisposable
 
     public bool Open(IReadOnlyList<IPAddress> addresses, long leaseEnd)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         lock (_stateLock)
         {
             var now = _clock();
@@ -179,7 +177,6 @@ internal sealed class LinuxGate : IGate, IDisposable
 
     public void Close(IReadOnlyList<IPAddress> addresses)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         lock (_stateLock)
         {
             try

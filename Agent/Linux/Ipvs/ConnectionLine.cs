@@ -11,7 +11,6 @@ public readonly record struct RawEndpoint(UInt128 Address, ushort Port)
 
     public static UInt128 AddressOf(IPAddress address)
     {
-        ArgumentNullException.ThrowIfNull(address);
         return BinaryPrimitives.ReadUInt128BigEndian(address.MapToIPv6().GetAddressBytes());
     }
 }

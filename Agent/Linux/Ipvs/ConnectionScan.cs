@@ -15,9 +15,6 @@ public sealed record ConnectionScan(IReadOnlyList<IpvsConnection> Found, long Ex
     /// <param name="isTimeUp">Asked after each read. The kernel returns a page at a time.</param>
     public static ConnectionScan Of(Stream table, Func<ConnectionLine, bool> matches, int limit, Func<bool> isTimeUp)
     {
-        ArgumentNullException.ThrowIfNull(table);
-        ArgumentNullException.ThrowIfNull(matches);
-        ArgumentNullException.ThrowIfNull(isTimeUp);
         var found = new List<IpvsConnection>();
         var examined = 0L;
         var buffer = new byte[BufferLength];

@@ -58,10 +58,6 @@ public static class IpvsProbe
     /// <exception cref="KernelException">The kernel refuses the service.</exception>
     public static ProbeResult Connect(IIpvs ipvs, IPEndPoint service, IpvsDestination server, IPAddress source, TimeSpan wait)
     {
-        ArgumentNullException.ThrowIfNull(ipvs);
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(server);
-        ArgumentNullException.ThrowIfNull(source);
         var mark = FirstMark + (Interlocked.Increment(ref _count) % MarkCount);
         var ipv6 = service.AddressFamily is AddressFamily.InterNetworkV6;
         var key = new IpvsServiceKey(IpvsProtocol.Tcp, null, 0, mark, ipv6);

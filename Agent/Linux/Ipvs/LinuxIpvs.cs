@@ -59,7 +59,6 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
 
     public IReadOnlyList<IpvsRefusal> Apply(IReadOnlyList<IpvsOperation> operations)
     {
-        ArgumentNullException.ThrowIfNull(operations);
         const string asked = "change the IPVS table";
         var family = FamilyOrThrow(asked);
         var refusals = new List<IpvsRefusal>();
@@ -82,7 +81,6 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
 
     public void SetTimeouts(IpvsTimeouts timeouts)
     {
-        ArgumentNullException.ThrowIfNull(timeouts);
         Change((request, family, sequence) => IpvsRequest.WriteTimeouts(request, family, sequence, timeouts), "set the timeouts of IPVS");
     }
 
@@ -95,7 +93,6 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
 
     public void Start(IpvsSyncDaemon daemon)
     {
-        ArgumentNullException.ThrowIfNull(daemon);
         Change(
             (request, family, sequence) => IpvsRequest.WriteStart(request, family, sequence, daemon),
             $"start the {daemon.State.ToString().ToLowerInvariant()} sync daemon on {daemon.Interface}");

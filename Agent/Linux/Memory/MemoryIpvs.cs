@@ -54,7 +54,6 @@ public sealed class MemoryIpvs : IIpvs
 
     public IReadOnlyList<IpvsRefusal> Apply(IReadOnlyList<IpvsOperation> operations)
     {
-        ArgumentNullException.ThrowIfNull(operations);
         var refusals = new List<IpvsRefusal>();
         lock (_lock)
         {
@@ -79,7 +78,6 @@ public sealed class MemoryIpvs : IIpvs
 
     public void SetTimeouts(IpvsTimeouts timeouts)
     {
-        ArgumentNullException.ThrowIfNull(timeouts);
         lock (_lock)
             _timeouts = new IpvsTimeouts(Or(timeouts.Tcp, _timeouts.Tcp), Or(timeouts.TcpFin, _timeouts.TcpFin), Or(timeouts.Udp, _timeouts.Udp));
 
@@ -94,7 +92,6 @@ public sealed class MemoryIpvs : IIpvs
 
     public void Start(IpvsSyncDaemon daemon)
     {
-        ArgumentNullException.ThrowIfNull(daemon);
         lock (_lock)
         {
             if (_daemons.Exists(d => d.State == daemon.State))

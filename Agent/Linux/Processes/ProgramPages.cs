@@ -49,7 +49,6 @@ public static partial class ProgramPages
     /// <param name="maps">See proc_pid_maps(5).</param>
     public static IEnumerable<(nuint Start, nuint End)> FileRanges(IEnumerable<string> maps, (nuint Start, nuint End) except)
     {
-        ArgumentNullException.ThrowIfNull(maps);
         foreach (var line in maps)
         {
             if (line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries) is not [var addresses, ['r', ..], _, _, _, ['/', ..]])

@@ -28,7 +28,6 @@ public sealed class LinuxTrafficReader : ITrafficReader
 
     public IReadOnlyList<ClientConnection> Connections(IReadOnlySet<IPAddress> vips, bool balanced)
     {
-        ArgumentNullException.ThrowIfNull(vips);
         if (vips.Count > 0)
         {
             return [.. Ended(vips), .. Open(SocketMessage.IPv4, _ipv4, vips), .. Open(SocketMessage.IPv6, _ipv6, vips),

@@ -41,7 +41,6 @@ public sealed class LinuxVipClient : IVipClient
 
     public IReadOnlyList<VipAnswer> Ask(IReadOnlyList<VipQuery> questions, TimeSpan wait)
     {
-        ArgumentNullException.ThrowIfNull(questions);
         _open.Clear();
         _answers = new VipAnswer[questions.Count];
         _sequence++;

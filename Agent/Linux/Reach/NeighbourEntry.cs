@@ -16,7 +16,6 @@ public static class NeighbourEntry
     /// <summary>Confirms the next hop from a UDP socket to a peer. A failure only leaves the kernel to ask.</summary>
     public static unsafe void Confirm(SafeHandle socket, SocketAddress peer)
     {
-        ArgumentNullException.ThrowIfNull(peer);
         fixed (byte* raw = peer.Buffer.Span)
             _ = Libc.SendTo(socket, buffer: null, 0, ConfirmFlag | ProbeFlag, raw, (uint)peer.Size);
     }

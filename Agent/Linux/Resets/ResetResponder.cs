@@ -31,7 +31,6 @@ public sealed unsafe class ResetResponder : IDisposable
     public ResetResponder(int interfaceIndex, IReadOnlyCollection<IPAddress> addresses, Func<IPEndPoint, bool> resets)
     {
         const ushort everyType = 3; // ETH_P_ALL: no other type is received ahead of traffic control
-        ArgumentNullException.ThrowIfNull(addresses);
         try
         {
             Configure((FileDescriptor)_socket.Handle);

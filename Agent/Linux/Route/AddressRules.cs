@@ -22,7 +22,6 @@ internal static class AddressRules
     /// <exception cref="ArgumentException">The address cannot be meant: says which part.</exception>
     public static void Check(InterfaceAddress address, TimeSpan? lifetime)
     {
-        ArgumentNullException.ThrowIfNull(address);
         var longest = Bits(address.Address);
         if (address.PrefixLength < 0 || address.PrefixLength > longest)
             throw new ArgumentException($"{address.Address}/{address.PrefixLength}: the prefix length is 0 to {longest}.", nameof(address));

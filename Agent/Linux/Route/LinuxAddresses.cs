@@ -33,7 +33,6 @@ internal sealed class LinuxAddresses(NetlinkClient route, LinuxLinks links) : IA
 
     public IReadOnlyList<string?> InterfacesFor(IReadOnlyList<IPAddress> addresses)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         // A real server's loopback or tunnel device may hold the very address (IPv6 makes a route of it): there are no neighbours.
         const int ethernet = 6;
         var names = links.List().Where(link => !link.Loopback && link.HardwareAddress.GetAddressBytes().Length == ethernet).ToDictionary(link => link.Index, link => link.Name);
@@ -63,7 +62,6 @@ internal sealed class LinuxAddresses(NetlinkClient route, LinuxLinks links) : IA
 
     public IReadOnlyList<KernelException?> SetAll(IReadOnlyList<AddressSetting> settings)
     {
-        ArgumentNullException.ThrowIfNull(settings);
         foreach (var setting in settings)
             AddressRules.Check(setting.Address, setting.Lifetime);
         return Change(
@@ -75,7 +73,6 @@ internal sealed class LinuxAddresses(NetlinkClient route, LinuxLinks links) : IA
 
     public IReadOnlyList<AddressRemoval> RemoveAll(IReadOnlyList<InterfaceAddress> addresses)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         foreach (var address in addresses)
             AddressRules.Check(address, null);
         var refusals = Change(
@@ -91,7 +88,6 @@ internal sealed class LinuxAddresses(NetlinkClient route, LinuxLinks links) : IA
 
     public void Watch(Action<IReadOnlySet<int>> changed, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(changed);
         using var notices = new AddressNotices();
         notices.Watch(changed, cancellationToken);
     }

@@ -55,7 +55,6 @@ internal sealed class LinuxLinks(NetlinkClient route) : ILinks
 
     public void Watch(Action<Link> changed, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(changed);
         using var socket = new NetlinkSocket(NetlinkConstants.Route, RouteConstants.LinkGroup);
         using var waiter = new EventLoopWaiter(capacity: 1);
         waiter.Add(socket.Handle);

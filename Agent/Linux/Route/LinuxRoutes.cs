@@ -22,7 +22,6 @@ internal sealed class LinuxRoutes(NetlinkClient route, LinuxLinks links) : IRout
 
     public bool Has(NetworkRoute entry)
     {
-        ArgumentNullException.ThrowIfNull(entry);
         var names = Names();
         return route.Collect(RouteMessage.WriteDump, Candidate, "list routes").Any(r =>
             (!IsMarked(entry) || PrependedProtocols.Contains(r.Protocol))
@@ -40,7 +39,6 @@ internal sealed class LinuxRoutes(NetlinkClient route, LinuxLinks links) : IRout
 
     public void Add(NetworkRoute entry)
     {
-        ArgumentNullException.ThrowIfNull(entry);
         if (IsMarked(entry) && Has(entry))
             return;
         var asked = $"add route {entry}";
@@ -51,7 +49,6 @@ internal sealed class LinuxRoutes(NetlinkClient route, LinuxLinks links) : IRout
 
     public bool Remove(NetworkRoute entry)
     {
-        ArgumentNullException.ThrowIfNull(entry);
         var (asked, removed) = ($"remove route {entry}", false);
         foreach (var protocol in IsMarked(entry) ? PrependedProtocols : [0])
         {

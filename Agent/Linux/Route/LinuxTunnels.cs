@@ -10,7 +10,6 @@ internal sealed class LinuxTunnels(NetlinkClient route, LinuxLinks links) : ITun
 
     public void Open(TunnelEnd end)
     {
-        ArgumentNullException.ThrowIfNull(end);
         var asked = $"open the tunnel device {end.Device}";
         // The device comes with its module, which asking for one of the kind loads: it is there already then.
         var answer = route.Request((request, sequence) => LinkMessage.WriteCreate(request, sequence, end.Device, end.Kind), asked);
@@ -23,7 +22,6 @@ internal sealed class LinuxTunnels(NetlinkClient route, LinuxLinks links) : ITun
 
     public void Close(TunnelEnd end)
     {
-        ArgumentNullException.ThrowIfNull(end);
         if (links.List().Any(l => l.Name == end.Device && l.Up))
             Set(end.Device, up: false, $"close the tunnel device {end.Device}");
         if (end.GuePort != 0)

@@ -49,7 +49,6 @@ public sealed unsafe class EventLoopWaiter : IDisposable
     /// <exception cref="KernelException">No descriptor is left.</exception>
     public int Add(SafeHandle socket)
     {
-        ArgumentNullException.ThrowIfNull(socket);
         var free = Array.IndexOf(_duplicates, null);
         if (free < 0)
             throw new InvalidOperationException($"This waiter has room for {_duplicates.Length - FirstSocket} sockets and no more.");

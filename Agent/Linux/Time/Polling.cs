@@ -8,7 +8,6 @@ public static class Polling
     /// <summary>False if the condition is still not met after <paramref name="limit"/>. It is tested at least once.</summary>
     public static bool Until(Func<bool> condition, TimeSpan limit, TimeSpan interval)
     {
-        ArgumentNullException.ThrowIfNull(condition);
         for (var began = Stopwatch.GetTimestamp(); ; Thread.Sleep(interval))
         {
             // The clock is read first, so that a thread that was descheduled past the limit tests once more.

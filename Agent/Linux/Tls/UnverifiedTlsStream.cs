@@ -36,7 +36,6 @@ public sealed class UnverifiedTlsStream(Stream transport) : Stream
     /// <exception cref="AuthenticationException">The handshake failed.</exception>
     public async ValueTask<bool> HandshakeAsync(string host, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(host);
         _session.IndicateServerName(host);
         while (!_session.TryHandshake())
         {

@@ -105,8 +105,6 @@ internal sealed class Relocation
 
     public static Sentence FailedStop(ClusterView view, string node, GroupReport blocked)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(blocked);
         var stuck = view.ReportOf(node)?.Resources.FirstOrDefault(one => one.Group == blocked.Group && one.State == GroupState.Blocked);
         if (stuck is null)
             return $"{blocked.Group} failed to stop on {node}: {Sentence.Reported(blocked.Error)}";

@@ -16,7 +16,6 @@ internal static class ChangeGuards
     /// </summary>
     internal static PortalError? LosesQuorum(ClusterTopology before, ClusterTopology after, ClusterStatus status)
     {
-        ArgumentNullException.ThrowIfNull(status);
         var total = before.Nodes.Sum(n => n.Votes);
         var counted = status.Nodes.Where(n => n.Connected).Select(n => n.Report?.Membership)
             .FirstOrDefault(m => m is { Quorate: true } && m.VotesTotal == total);

@@ -18,9 +18,6 @@ public static class OlderAgents
     /// <summary>Why the cluster may not take this change yet; null: it may.</summary>
     public static PortalError? Refusal(ClusterTopology before, ClusterTopology after, ClusterStatus status)
     {
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(after);
-        ArgumentNullException.ThrowIfNull(status);
         return TooManyGroups(before, after, status)
             ?? Unreadable(before, after, status)
             ?? TooNew(before, after, status, Third, NewInThird)

@@ -7,8 +7,6 @@ public static class VoterSet
 {
     public static bool Differs(ClusterTopology a, ClusterTopology b)
     {
-        ArgumentNullException.ThrowIfNull(a);
-        ArgumentNullException.ThrowIfNull(b);
         return a.Quorum with { AcceptSplitRisk = b.Quorum.AcceptSplitRisk } != b.Quorum || !Of(a).SequenceEqual(Of(b));
     }
 

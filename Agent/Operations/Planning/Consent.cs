@@ -30,7 +30,6 @@ public sealed record Consent(string? Allow = null, string? Accept = null)
     /// <summary>A short hash for each impact and caveat, followed by the downtime in seconds where that is known.</summary>
     public static string To(Outlook outlook)
     {
-        ArgumentNullException.ThrowIfNull(outlook);
         var names = outlook.Impacts.Concat(outlook.Latent)
             .Select(impact => impact.DowntimeMs is { } ms
                 ? string.Create(CultureInfo.InvariantCulture, $"{NameOf(impact)}~{Math.Ceiling(ms / 1_000)}")
@@ -42,7 +41,6 @@ public sealed record Consent(string? Allow = null, string? Accept = null)
     /// <summary>Null: the caller has agreed to all of it.</summary>
     public PortalError? Refusal(Outlook outlook)
     {
-        ArgumentNullException.ThrowIfNull(outlook);
         if (LimitsEffects
             && Allowance.Exceeding(Allow!, outlook.Impacts).Select(i => i.Message).Concat(outlook.Caveats).ToList() is [_, ..] forbidden)
             return PortalError.Of(Codes.ImpactNotAllowed, $"Nothing was changed, because allow={Allow} forbids this: {First(forbidden)}");

@@ -37,8 +37,6 @@ public sealed class ReadinessCheck
     public static FailoverReadiness Of(
         ClusterStatus status, ClusterTopology topology, long mostSteps = MostSteps, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(status);
-        ArgumentNullException.ThrowIfNull(topology);
         // The simulation starts whatever may start, but a group that every node reports as stopped is not protected by that.
         var view = ClusterView.Of(status);
         var allReport = view.Reports.Count == status.Nodes.Count;
@@ -53,9 +51,6 @@ public sealed class ReadinessCheck
     public static FailoverReadiness After(ClusterStatus status, ClusterTopology before, ClusterTopology draft,
         IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(status);
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(draft);
         var check = new ReadinessCheck(DraftStatus.Of(status, before, draft, groups), draft, StepsInPlan(draft))
         {
             ChangesPaths = !before.Paths.SequenceEqual(draft.Paths),

@@ -13,7 +13,6 @@ internal static class FaultNames
     /// <param name="named">Each with its place in the request.</param>
     public static PortalError? UnknownNode(ClusterTopology topology, IEnumerable<(string Pointer, string Node)> named)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var known = topology.Nodes.Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
         return named.FirstOrDefault(n => !known.Contains(n.Node)) is (not null, _) unknown
             ? Invalid(unknown.Pointer, "unknown-node",
@@ -29,7 +28,6 @@ internal static class FaultNames
     /// <summary>The error for the first node that is not there now, or ping group that is not there afterwards; null: all are.</summary>
     public static PortalError? UnknownPing(IReadOnlyList<PingLoss> lost, ClusterTopology now, ClusterTopology after)
     {
-        ArgumentNullException.ThrowIfNull(after);
         foreach (var (i, loss) in lost.Index())
         {
             if (UnknownNode(now, [($"/pingsLost/{i}/node", loss?.Node!)]) is { } unknown)

@@ -8,8 +8,6 @@ public static class Outcomes
 {
     public static DrillOutcome Of(IReadOnlyList<NodeReport> reports, IEnumerable<string> groups)
     {
-        ArgumentNullException.ThrowIfNull(reports);
-        ArgumentNullException.ThrowIfNull(groups);
         return new(
             Partitions(reports),
             [.. groups.Select(group => new GroupOwner(group, reports.FirstOrDefault(r => r.Membership.MayRun && r.Runs(group))?.Node))]);
@@ -25,8 +23,6 @@ public static class Outcomes
     /// <summary>True when partitions, quorum, coordinators and owners are the same.</summary>
     public static bool Same(DrillOutcome a, DrillOutcome b)
     {
-        ArgumentNullException.ThrowIfNull(a);
-        ArgumentNullException.ThrowIfNull(b);
         return a.Owners.SequenceEqual(b.Owners)
             && a.Partitions.Select(Key).Order(StringComparer.Ordinal).SequenceEqual(b.Partitions.Select(Key).Order(StringComparer.Ordinal), StringComparer.Ordinal);
     }

@@ -39,8 +39,6 @@ public sealed class Prediction
     /// <param name="cancellationToken">Also ends the questions that are asked of this prediction.</param>
     public Prediction(ClusterStatus status, ClusterTopology topology, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(status);
-        ArgumentNullException.ThrowIfNull(topology);
         status = status.WithoutWatch();
         if (QuorumChange.Pending(status, topology) is { } change)
         {
@@ -139,7 +137,6 @@ public sealed class Prediction
 
     private WhatIfAnswer Answer(WhatIfQuestion question, ClusterTopology? draft, OperationRequest? action, KnownHosts hosts, bool toTheEnd)
     {
-        ArgumentNullException.ThrowIfNull(question);
         _cluster.Begin(hosts);
         _tried = hosts.Tried;
         if (action is not null)
@@ -192,7 +189,6 @@ public sealed class Prediction
     /// <summary>How the cluster would stand at the end of each step of a drill. To be asked once.</summary>
     public IReadOnlyList<DrillOutcome> Answer(IReadOnlyList<DrillStep> steps)
     {
-        ArgumentNullException.ThrowIfNull(steps);
         var outcomes = new List<DrillOutcome>(steps.Count);
         foreach (var step in steps)
         {

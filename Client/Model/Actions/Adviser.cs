@@ -11,7 +11,6 @@ public static class Adviser
     /// <summary>The action that takes an operation back; null when there is none.</summary>
     public static OperationRequest? Undo(ClusterOperation operation)
     {
-        ArgumentNullException.ThrowIfNull(operation);
         var server = operation.Subject.Split('/', 2); // service/address:port
         return operation.Kind switch
         {

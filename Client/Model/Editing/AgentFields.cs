@@ -19,8 +19,6 @@ public sealed record AgentFields(IReadOnlyList<AgentParameter> Main, IReadOnlyLi
 
     public static AgentFields Of(AgentMetadata metadata, JsonObject part)
     {
-        ArgumentNullException.ThrowIfNull(metadata);
-        ArgumentNullException.ThrowIfNull(part);
         var set = Parameters(part);
         var offered = metadata.Parameters.Where(p => set.ContainsKey(p.Name)
             || !(p.Deprecated || set.ContainsKey(p.Replaces ?? "")));
@@ -33,8 +31,6 @@ public sealed record AgentFields(IReadOnlyList<AgentParameter> Main, IReadOnlyLi
     /// <summary>The resource's timeouts that are shorter than the agent recommends, with the recommended time.</summary>
     public static IReadOnlyList<(string Field, int Ms)> LongerTimeouts(AgentMetadata metadata, JsonObject part)
     {
-        ArgumentNullException.ThrowIfNull(metadata);
-        ArgumentNullException.ThrowIfNull(part);
         string[] actions = ["start", "stop", "monitor"];
         return
         [
@@ -51,7 +47,6 @@ public sealed record AgentFields(IReadOnlyList<AgentParameter> Main, IReadOnlyLi
 
     private static JsonObject Parameters(JsonObject part)
     {
-        ArgumentNullException.ThrowIfNull(part);
         return part["parameters"] as JsonObject ?? [];
     }
 }

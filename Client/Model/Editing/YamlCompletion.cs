@@ -16,7 +16,6 @@ public static partial class YamlCompletion
 {
     public static IReadOnlyList<Completion> At(string text, int offset)
     {
-        ArgumentNullException.ThrowIfNull(text);
         var before = text[..Math.Clamp(offset, 0, text.Length)].Split('\n');
         if (Typing().Match(before[^1]) is not { Success: true } typing)
             return [];

@@ -26,7 +26,6 @@ public sealed record AvailabilityRow(SubjectKind Kind, string Name, IReadOnlyLis
     /// <param name="name">Only the group or service of this name; empty for all.</param>
     public static IReadOnlyList<(SubjectKind Kind, string Name)> SubjectsOf(ClusterTopology topology, string name)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var services = topology.VirtualServices.Where(service => name.Length == 0 || service.Name == name).ToList();
         var covered = services.Select(service => service.Address).ToHashSet(StringComparer.Ordinal);
         var groups = topology.Groups.Where(group => name.Length == 0 || group.Name == name)

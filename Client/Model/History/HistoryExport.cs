@@ -32,7 +32,6 @@ public static class HistoryExport
 
     public static string Availability(HistoryReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         var zone = report.Range.Zone;
         var rows = report.Availability.SelectMany(row => report.Periods.Zip(row.Periods, (period, time) => new object?[]
         {

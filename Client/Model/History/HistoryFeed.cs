@@ -15,7 +15,6 @@ public sealed class HistoryFeed
 
     public async Task FollowAsync(IPortal portal, ClusterView view, HistoryRange range, IncidentFilter filter, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(view);
         if (view.Status.PortalTrouble == Codes.DatabaseAway)
         {
             _asked = null;

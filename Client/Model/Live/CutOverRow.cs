@@ -19,7 +19,6 @@ public sealed record CutOverRow(string Node, CutOverReport Report)
 
     public static IReadOnlyList<CutOverRow> Of(ClusterStatus status)
     {
-        ArgumentNullException.ThrowIfNull(status);
         var reporting = status.Nodes.Where(node => node.Report?.CutOver is not null);
         return [.. reporting.Select(node => new CutOverRow(node.Name, node.Report!.CutOver!))];
     }

@@ -26,7 +26,6 @@ public sealed record Headline(string Grade, string Title, string Text, RootCause
 
     public static Headline Of(ClusterView view, DateTimeOffset now, IStringLocalizer words)
     {
-        ArgumentNullException.ThrowIfNull(view);
         var headline = OfState(view, now, words);
         if (QuotedCause.Of(view) is { } quoted)
             headline = LedBy(quoted, headline, view, words);

@@ -27,7 +27,6 @@ public sealed record SecondsLane(
     /// <summary>All pages share the lanes of a new snapshot. Without one, unmeasured seconds come in from the right.</summary>
     public static IReadOnlyList<SecondsLane> Of(ClusterStatus status, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(status);
         return now - status.At < 2 * Pulse.Period ? Lanes.Of(status, now) : Draw(status, now);
     }
 

@@ -29,7 +29,6 @@ public static class ManualSearch
     /// <summary>The best first. Developers' pages, the changelog and translations for other readers come last.</summary>
     public static IReadOnlyList<ManualHit> Find(string query, string language)
     {
-        ArgumentNullException.ThrowIfNull(query);
         var words = Words(query[..Math.Min(query.Length, LongestQuery)]);
         if (words.Length == 0)
             return [];

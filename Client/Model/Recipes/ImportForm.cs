@@ -13,7 +13,6 @@ public sealed class ImportForm
 
     public ImportForm(ImportReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         (_report, _nodes) = (report, [.. report.Topology?.Nodes ?? []]);
         if (report.Topology is not { } topology)
             return;

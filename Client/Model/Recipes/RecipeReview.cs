@@ -13,7 +13,6 @@ public sealed class RecipeReview
 
     public RecipeReview(Recipe recipe, RecipeAnswers answers)
     {
-        ArgumentNullException.ThrowIfNull(recipe);
         Topology = recipe.Build(answers);
         var missing = recipe.Missing(answers);
         if (missing is null)

@@ -24,7 +24,6 @@ public sealed class ConnectionSearch
 
     public async Task ReadAsync(IPortal portal, string cluster, string service, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(portal);
         IsReading = true;
         try
         {

@@ -41,7 +41,6 @@ public static class TrafficCharts
     /// <summary>The steps in which no line has a value, each run as its first step and the one after its last.</summary>
     public static IReadOnlyList<int[]> Gaps(IReadOnlyList<ChartLine> lines)
     {
-        ArgumentNullException.ThrowIfNull(lines);
         var gaps = new List<int[]>();
         foreach (var step in Enumerable.Range(0, lines[0].Values.Count).Where(i => lines.All(line => line.Values[i] is null)))
         {

@@ -22,7 +22,6 @@ public sealed class TrafficFeed
     public async Task<bool> FollowAsync(
         IPortal portal, (string Cluster, string Service, int Hours, string? RealServer, DateTimeOffset? Past) question, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(portal);
         if (_asked == question && (question.Past is not null || now - _askedAt < ReadEvery))
             return false;
         (_asked, _askedAt) = (question, now);

@@ -8,7 +8,6 @@ public static class DowntimeSpan
     /// <summary>The estimate ends with the takeover. Null if there is none, or a probe measured the downtime.</summary>
     public static FailoverSpan? Estimated(FailoverStory story)
     {
-        ArgumentNullException.ThrowIfNull(story);
         if (story is not { ClientGapMs: null, DowntimeMs: > 0 and var ms })
             return null;
         var takeOverMs = story.Phases.LastOrDefault(phase => phase.Phase == "take-over")?.AtMs ?? 0;
@@ -19,7 +18,6 @@ public static class DowntimeSpan
     /// <summary>For how long after the failover's beginning the former owner is known to have held its VIPs.</summary>
     public static double HeldMs(FailoverStory story)
     {
-        ArgumentNullException.ThrowIfNull(story);
         var spans = story.Lanes.Where(lane => lane.Kind == "address").SelectMany(lane => lane.Spans);
         return spans.FirstOrDefault(span => span.State == "held" && span.Label == story.From)?.ToMs ?? 0;
     }

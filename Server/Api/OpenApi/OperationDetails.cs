@@ -50,8 +50,6 @@ public sealed class OperationDetails : IOperationFilter
 
     public void Apply(OpenApiOperation operation, OperationFilterContext context)
     {
-        ArgumentNullException.ThrowIfNull(operation);
-        ArgumentNullException.ThrowIfNull(context);
         var endpoint = context.ApiDescription;
         var metadata = endpoint.ActionDescriptor.EndpointMetadata;
         operation.OperationId = IdOf(endpoint.HttpMethod!, endpoint.RelativePath!);

@@ -40,7 +40,6 @@ public sealed class SchemaExamples : IDocumentFilter
 
     public void Apply(OpenApiDocument swaggerDoc, DocumentFilterContext context)
     {
-        ArgumentNullException.ThrowIfNull(swaggerDoc);
         var schemas = swaggerDoc.Components?.Schemas ?? new Dictionary<string, IOpenApiSchema>(StringComparer.Ordinal);
         foreach (var (name, schema) in schemas)
         {

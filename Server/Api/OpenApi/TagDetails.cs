@@ -23,7 +23,6 @@ public sealed class TagDetails : IDocumentFilter
 
     public void Apply(OpenApiDocument swaggerDoc, DocumentFilterContext context)
     {
-        ArgumentNullException.ThrowIfNull(swaggerDoc);
         swaggerDoc.Tags = Tags.Select(tag => new OpenApiTag { Name = tag.Name, Description = tag.Description }).ToHashSet();
     }
 }

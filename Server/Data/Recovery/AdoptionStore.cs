@@ -15,9 +15,6 @@ public sealed class AdoptionStore(
     public async Task<Answer<ClusterHead>> AdoptAsync(
         EnrollmentTokenRow token, Holding held, ClusterTopology topology, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(token);
-        ArgumentNullException.ThrowIfNull(held);
-        ArgumentNullException.ThrowIfNull(topology);
         var (agent, now) = (held.Agent!, Microseconds.Truncate(time.GetUtcNow()));
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);

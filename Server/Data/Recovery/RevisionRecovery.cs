@@ -25,7 +25,6 @@ public sealed class RevisionRecovery(
     /// <returns>Null: there is no such cluster.</returns>
     public async Task<ClusterHead?> ReconcileAsync(Guid clusterId, Holding held, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(held);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         if (await ClusterRecords.LockAsync(db, clusterId, cancellationToken) is not { } row)

@@ -16,7 +16,6 @@ public sealed class AvailabilityService(AvailabilityStore store, PrecedingChange
     public async Task<Answer<ClusterAvailability>> ReadAsync(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> only,
         int limit, DateTimeOffset? from, DateTimeOffset? to, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(only);
         if (live.Find(cluster) is not { Head: var head } there)
             return Answers.NoCluster<ClusterAvailability>(cluster);
         if (limit is < 0 or > ClusterAvailability.MostOutages)

@@ -9,7 +9,6 @@ public sealed class IncidentService(AvailabilityStore store, PrecedingChanges ch
 {
     public async Task<Answer<IncidentPage>> ReadAsync(string cluster, IncidentQuery query, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(query);
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<IncidentPage>(cluster);
         if (query.Limit is < 1 or > IncidentQuery.MostLimit)

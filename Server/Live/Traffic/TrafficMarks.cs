@@ -21,8 +21,6 @@ public sealed class TrafficMarks(TrafficStore store, RevisionStore revisions)
     public async Task<IReadOnlyList<TrafficMark>> OfAsync(
         ClusterHead cluster, VirtualService service, TimeRange range, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
-        ArgumentNullException.ThrowIfNull(range);
         var marks = (await revisions.ListAsync(cluster.Id, before: null, Most, cancellationToken))
             .Select(r => new TrafficMark(r.At, TrafficMark.Revision, r.Number.ToString(CultureInfo.InvariantCulture))).ToList();
         if (GroupOf(cluster.Topology, service) is { } group)

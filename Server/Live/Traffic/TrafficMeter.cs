@@ -18,7 +18,6 @@ public sealed class TrafficMeter
     /// <param name="isOurs">Whether to sample this node of this cluster.</param>
     public void Sample(IEnumerable<ClusterStatus> clusters, DateTimeOffset now, Func<Guid, string, bool> isOurs)
     {
-        ArgumentNullException.ThrowIfNull(clusters);
         var slot = now.ToUnixTimeSeconds() / SampleSeconds;
         if (slot == _lastSlot)
             return;

@@ -46,7 +46,6 @@ public sealed class TrafficSum
     /// <summary>Adds another period.</summary>
     public void Append(TrafficSum other)
     {
-        ArgumentNullException.ThrowIfNull(other);
         _otherSamples += other.Samples;
         foreach (var (name, values) in other._values)
             Add(name, values);

@@ -14,7 +14,6 @@ public static class Spelling
     /// <summary>Asks for it, behind a sentence; null when no word is near.</summary>
     public static Sentence? Meant(IEnumerable<string> known, string typed)
     {
-        ArgumentNullException.ThrowIfNull(typed);
         return Nearest(known, typed) is { } near ? (Sentence)$" Did you mean {near}?" : null;
     }
 

@@ -18,7 +18,6 @@ public static class IpvsadmArguments
     /// <returns>Null after an error.</returns>
     public static (IpvsadmCommand? Command, IReadOnlyList<string> Errors) Read(IReadOnlyList<string> words, Func<string, string?> host, Func<string, int?> port)
     {
-        ArgumentNullException.ThrowIfNull(words);
         var errors = new Complaints();
         var tokens = words.Select((word, i) => new Token(word, i + 1)).ToList();
         return (IpvsadmParser.Parse(tokens, host, errors, port, strict: true), errors);

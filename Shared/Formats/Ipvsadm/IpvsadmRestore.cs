@@ -16,7 +16,6 @@ public static class IpvsadmRestore
     /// <returns>The table, and every error with its line and column; with an error the table must not be used.</returns>
     public static (IpvsTable Table, IReadOnlyList<string> Errors) Read(string text, Func<string, string?>? host = null, Func<string, int?>? port = null)
     {
-        ArgumentNullException.ThrowIfNull(text);
         var errors = new List<string>();
         var table = IpvsTable.Empty;
         foreach (var (i, raw) in text.Split('\n').Index())

@@ -12,7 +12,6 @@ public sealed class ConstraintSweepTests
     [InlineData("a optionally starts after b; c runs with a; b optionally starts after c")]
     public void A_node_on_standby_is_emptied(string constraints)
     {
-        ArgumentNullException.ThrowIfNull(constraints);
         foreach (var (home, standby) in ((int, int)[])[(1, 1), (2, 1), (2, 2)])
         {
             var scenario = new Scenario($"""

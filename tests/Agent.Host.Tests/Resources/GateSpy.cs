@@ -15,7 +15,6 @@ public class GateSpy : DispatchProxy
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
-        ArgumentNullException.ThrowIfNull(targetMethod);
         if (_installed is null && targetMethod.Name == "get_" + nameof(IGate.Supported))
             return false;
         if (args is [GatePlan plan])

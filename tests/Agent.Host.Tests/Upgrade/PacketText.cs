@@ -18,7 +18,6 @@ public static class PacketText
     /// <summary>Words of the form name=value. Nodes are written as their index in <see cref="Nodes"/>, durations in ticks.</summary>
     public static string Of(Packet p)
     {
-        ArgumentNullException.ThrowIfNull(p);
         string[] words =
         [
             Word("sender", p.Sender, p.Incarnation, p.Sequence, p.Boot),

@@ -21,7 +21,6 @@ public static class SeedRun
 
     internal static Outcome Play(Plan plan, Scenario scenario, TextWriter? log = null, bool packets = false)
     {
-        ArgumentNullException.ThrowIfNull(plan);
         var (verdict, failure, excused) = (Verdict.Held, (string?)null, (string?)null);
         try
         {

@@ -7,7 +7,6 @@ public sealed class Player
 
     public Player(string scenario)
     {
-        ArgumentNullException.ThrowIfNull(scenario);
         var declared = new Declarations();
         var sentences = new Scenario(scenario).Sentences().ToList();
         Declared = [.. sentences.TakeWhile(declared.Take)];

@@ -10,7 +10,6 @@ public static class AccessRequests
 {
     public static async Task<CreatedToken> LimitedTokenAsync(this PortalFixture portal, string role, params string[] clusters)
     {
-        ArgumentNullException.ThrowIfNull(portal);
         using var admin = portal.Admin();
         using var answer = await admin.PostAsJsonAsync("/api/v1/tokens", new { name = "limited", role, clusters });
         return (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<CreatedToken>())!;
@@ -19,7 +18,6 @@ public static class AccessRequests
     /// <summary>A new user who is signed in.</summary>
     public static async Task<Browser> NewUserAsync(this PortalFixture portal, string name, string role, string[]? clusters = null)
     {
-        ArgumentNullException.ThrowIfNull(portal);
         using var admin = portal.Admin();
         admin.DefaultRequestHeaders.IfNoneMatch.Add(EntityTagHeaderValue.Any);
         (await admin.PutAsJsonAsync($"/api/v1/users/{name}", new { role, clusters, password = Browser.Password }))

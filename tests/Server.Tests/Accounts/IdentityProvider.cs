@@ -59,7 +59,6 @@ public sealed class IdentityProvider : IAsyncLifetime
 
     public async Task<Uri> AuthorizeWithAsync(Browser browser, string subject, object account)
     {
-        ArgumentNullException.ThrowIfNull(browser);
         var claims = new Dictionary<string, object>(StringComparer.Ordinal) { [subject] = account };
         await File.WriteAllTextAsync(_accounts, JsonSerializer.Serialize(claims));
         var next = new Uri(First.Address, "/ha/account/sso?returnTo=%2Faudit");

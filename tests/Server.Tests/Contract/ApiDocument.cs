@@ -29,7 +29,6 @@ public sealed record ApiOperation(string Method, string Path, JsonObject Descrip
     /// <summary>The path with every name in its place.</summary>
     public string Url(string cluster, Func<string, string> value)
     {
-        ArgumentNullException.ThrowIfNull(value);
         var url = Path.Replace("{cluster}", cluster, StringComparison.Ordinal);
         foreach (var parameter in Parameters.Where(p => p!["in"]!.ToString() == "path").Select(p => p!["name"]!.ToString()))
             url = url.Replace($"{{{parameter}}}", Uri.EscapeDataString(value(parameter)), StringComparison.Ordinal);
@@ -63,7 +62,6 @@ public sealed class ApiDocument(JsonObject document)
 
     public ApiOperation? OperationOf(HttpRequestMessage request)
     {
-        ArgumentNullException.ThrowIfNull(request);
         var asked = request.RequestUri!.AbsolutePath.TrimEnd('/').Split('/');
         return Operations.FirstOrDefault(o => o.Method == request.Method.Method && o.Path.AsSpan().Count('/') == asked.Length - 1
             && o.Path.Split('/').Zip(asked)

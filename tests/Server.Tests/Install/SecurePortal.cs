@@ -57,7 +57,6 @@ public sealed class SecurePortal : IAsyncLifetime
 
     public async Task ExpireAsync(CreatedEnrollmentToken created)
     {
-        ArgumentNullException.ThrowIfNull(created);
         await using var source = Npgsql.NpgsqlDataSource.Create(_postgres!.ConnectionString);
         await using var command = source.CreateCommand("update enrollment_tokens set expires_at = created_at where id = $1");
         command.Parameters.AddWithValue(created.Token.Id);

@@ -150,7 +150,6 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>While this is told every node can be cut off. At all other times a busy machine that starves an agent would cost it its host.</summary>
     public async Task WithPowerAsync(Func<Task> story)
     {
-        ArgumentNullException.ThrowIfNull(story);
         (await PutAsync(Topology with { FenceDevices = [LabPower.Device(Network, _folder.FullName, ["a", "b", "c"])] })).Dispose();
         await WholeAsync();
         await story();
@@ -177,7 +176,6 @@ public sealed class RealCluster : IAsyncDisposable
 
     public async Task<ClusterOperation> CancelAsync(ClusterOperation operation)
     {
-        ArgumentNullException.ThrowIfNull(operation);
         using var answer = await _api!.PostAsync($"clusters/{Name}/operations/{operation.Id}/cancel", content: null);
         Assert.Equal(HttpStatusCode.Accepted, answer.StatusCode);
         return await EndedAsync(operation.Id);

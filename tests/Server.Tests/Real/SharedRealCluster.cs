@@ -11,8 +11,6 @@ public sealed class SharedRealCluster : IAsyncLifetime
 
     public async Task TellAsync(ITestOutputHelper output, Func<RealCluster, Task> story)
     {
-        ArgumentNullException.ThrowIfNull(output);
-        ArgumentNullException.ThrowIfNull(story);
         var isNew = _cluster is null;
         var cluster = _cluster ??= new RealCluster();
         try

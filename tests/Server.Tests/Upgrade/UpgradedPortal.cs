@@ -80,7 +80,6 @@ public abstract class UpgradedPortal(Release release) : IAsyncLifetime
     /// <summary>As the agent of node a, with the key that it enrolled at the release.</summary>
     public async Task AsAgentAsync(Func<HubConnection, Task> act)
     {
-        ArgumentNullException.ThrowIfNull(act);
         using var key = ECDsa.Create();
         key.ImportPkcs8PrivateKey(await File.ReadAllBytesAsync(Release.PathOf("agent.key")), out _);
         var signIn = new PortalSignIn(Address, (Guid)Release.Json("agent.json")["identity"]!["agentId"]!, key);
@@ -100,7 +99,6 @@ public abstract class UpgradedPortal(Release release) : IAsyncLifetime
 
     public async Task UntilAsync(Func<Task<bool>> condition)
     {
-        ArgumentNullException.ThrowIfNull(condition);
         for (var waiting = Stopwatch.StartNew(); !await condition(); await Task.Delay(50))
             Assert.True(waiting.Elapsed < Patience && !_portal!.HasExited, string.Join('\n', _log));
     }

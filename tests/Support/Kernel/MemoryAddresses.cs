@@ -27,7 +27,6 @@ internal sealed class MemoryAddresses(MemoryClock clock, MemoryLinks links) : IA
 
     public IReadOnlyList<string?> InterfacesFor(IReadOnlyList<IPAddress> addresses)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         var networks = List().Where(a => links.Find(a.Interface) is { Loopback: false }).OrderByDescending(a => a.PrefixLength).ToList();
         return [.. addresses.Select(address => networks.Find(a => Contains(a, address))?.Interface)];
     }

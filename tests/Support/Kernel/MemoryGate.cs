@@ -29,7 +29,6 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
 
     public void Install(GatePlan plan)
     {
-        ArgumentNullException.ThrowIfNull(plan);
         lock (_open)
         {
             _held = [.. plan.Held.Keys];

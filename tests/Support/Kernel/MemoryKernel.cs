@@ -15,8 +15,6 @@ public sealed class MemoryKernel : IKernel
 
     public MemoryKernel(TimeProvider time, params IReadOnlyList<Link> links)
     {
-        ArgumentNullException.ThrowIfNull(time);
-        ArgumentNullException.ThrowIfNull(links);
         var clock = new MemoryClock(time);
         _links = new MemoryLinks(links);
         _addresses = new MemoryAddresses(clock, _links);

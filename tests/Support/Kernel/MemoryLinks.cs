@@ -42,7 +42,6 @@ internal sealed class MemoryLinks(IReadOnlyList<Link> links) : ILinks
 
     public void Watch(Action<Link> changed, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(changed);
         using var queue = new BlockingCollection<Link>(WatcherBound);
         IReadOnlyList<Link> now;
         lock (_lock)

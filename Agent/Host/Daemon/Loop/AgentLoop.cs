@@ -64,8 +64,6 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
 
     internal AgentLoop(LoopParts parts, NodeStart start)
     {
-        ArgumentNullException.ThrowIfNull(parts);
-        ArgumentNullException.ThrowIfNull(start);
         _parts = parts;
         _start = start;
         _topology = start.Topology;

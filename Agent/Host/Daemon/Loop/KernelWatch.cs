@@ -33,7 +33,6 @@ public sealed partial class KernelWatch : IDisposable
 
     public KernelWatch(IKernel kernel, AgentLoop loop, string node, ClusterTopology topology, ILogger<KernelWatch> log)
     {
-        ArgumentNullException.ThrowIfNull(kernel);
         _kernel = kernel;
         _loop = loop;
         _node = node;

@@ -84,7 +84,6 @@ public static class StandIn
     /// <exception cref="AgentException">There is one, and it stays.</exception>
     public static AgentHandover? TakePlace(StateDirectory state, Action? waiting = null)
     {
-        ArgumentNullException.ThrowIfNull(state);
         // The first question is slow, and during the next nobody renews the lease.
         while (Answers(state.Path))
         {

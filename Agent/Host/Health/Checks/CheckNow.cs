@@ -17,7 +17,6 @@ public static class CheckNow
     public static async Task<CommandResult> RunAsync(
         ClusterTopology? topology, AgentCommand command, TimeProvider time, int longestMs = LongestTimeoutMs)
     {
-        ArgumentNullException.ThrowIfNull(command);
         if (topology?.VirtualServices.FirstOrDefault(s => s.Name == command.Service) is not { } service)
             return CommandResult.Refused($"There is no virtual service {command.Service} in this node's revision.");
         var servers = service.RealServers.Where(r => command.RealServer is null || command.RealServer == IpvsCompiler.ServerName(service, r) || command.RealServer == r.Name).ToList();

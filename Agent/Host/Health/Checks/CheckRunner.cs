@@ -17,8 +17,6 @@ public static class CheckRunner
     /// <param name="cancellationToken">Ends it without a result.</param>
     public static async Task<CheckOutcome> RunAsync(CheckTarget target, bool negotiate, TimeProvider time, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(target);
-        ArgumentNullException.ThrowIfNull(time);
         using var deadline = new CancellationTokenSource(TimeSpan.FromMilliseconds(target.Check.TimeoutMs), time);
         await using var ended = cancellationToken.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), deadline);
         var attempt = new Attempt(target, time, deadline.Token);

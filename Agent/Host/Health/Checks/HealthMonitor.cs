@@ -39,8 +39,6 @@ public sealed class HealthMonitor : IAsyncDisposable
     /// <summary>What stays as it is goes on being checked as before; what is asked otherwise keeps its verdict until the next answer.</summary>
     public void Follow(IReadOnlyList<VirtualService> services)
     {
-        ArgumentNullException.ThrowIfNull(services);
-
         // The pools come first. One that still listed a removed server would find no watch of it, and count it as up.
         FollowPools(services);
         var before = _watches;
@@ -69,7 +67,6 @@ public sealed class HealthMonitor : IAsyncDisposable
     /// <param name="held">The service as the table has it; null: not yet.</param>
     public bool IsUp(VirtualService service, RealServer server, IpvsServiceEntry? held)
     {
-        ArgumentNullException.ThrowIfNull(server);
         var watch = Find(service, server);
         if (watch is { InDoubt: true })
             return watch.IsUp != false && IsHeld();
@@ -86,7 +83,6 @@ public sealed class HealthMonitor : IAsyncDisposable
     /// </summary>
     public void Suspect(IReadOnlyDictionary<(string Service, string Server), NodeLoss> servers)
     {
-        ArgumentNullException.ThrowIfNull(servers);
         foreach (var (key, watch) in _watches)
             watch.Suspect(servers.GetValueOrDefault(key));
     }
@@ -123,7 +119,6 @@ public sealed class HealthMonitor : IAsyncDisposable
     /// <summary>The service with the weights that its checks asked for. Until a server's first answer the table is believed.</summary>
     public VirtualService Weigh(VirtualService service, IpvsServiceEntry? held)
     {
-        ArgumentNullException.ThrowIfNull(service);
         return service.RealServers.Any(IsDynamic)
             ? service with
             {
@@ -164,7 +159,6 @@ public sealed class HealthMonitor : IAsyncDisposable
 
     private ServerWatch? Find(VirtualService service, RealServer server)
     {
-        ArgumentNullException.ThrowIfNull(service);
         return Volatile.Read(ref _watches).GetValueOrDefault((service.Name, IpvsCompiler.ServerName(service, server)));
     }
 

@@ -16,7 +16,6 @@ public static class PingAsker
     /// <summary>The round trip; null: no answer within the time, or the kernel refuses (no route, no CAP_NET_RAW).</summary>
     public static TimeSpan? Ask(IPAddress address, TimeSpan timeout)
     {
-        ArgumentNullException.ThrowIfNull(address);
         // The identifier is what tells our replies from other programs': the process, and the request within it.
         var id = (ushort)Environment.ProcessId;
         var sequence = (ushort)Interlocked.Increment(ref _sequence);

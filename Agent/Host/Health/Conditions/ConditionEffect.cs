@@ -11,7 +11,6 @@ public static class ConditionEffect
     /// group.</param>
     public static ConditionReport Of(string group, NodeCondition condition, Reading? verdict)
     {
-        ArgumentNullException.ThrowIfNull(condition);
         var (passes, sign) = (verdict?.Passes ?? true, condition.Reverse ? -1 : 1);
         var (rulesOut, weight) = (condition, verdict) switch
         {

@@ -66,7 +66,6 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
     /// before.</param>
     public void Follow(ClusterTopology topology, IReadOnlyCollection<string> running)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         lock (_lock)
         {
             var first = _topology is null;

@@ -39,7 +39,6 @@ public sealed class ClientProbe : IDisposable
     /// <exception cref="AgentException">It is not.</exception>
     public ClientProbe(Uri target, TimeSpan interval, EventLog events)
     {
-        ArgumentNullException.ThrowIfNull(target);
         if (target.Scheme != "http" || !IPAddress.TryParse(target.DnsSafeHost, out var address))
             throw new AgentException($"The target {target} must be http:// with an address, e.g. http://192.168.2.254/lvs_testpage.html.");
         _target = target;

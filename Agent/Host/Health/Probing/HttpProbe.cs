@@ -30,7 +30,6 @@ public sealed class HttpProbe(byte[] request, Instant sentAt) : IExchange
     /// <summary>The header X-Node, else the page's title, else the body's first word; only what could be a host's name.</summary>
     public static string AnsweredBy(string answer)
     {
-        ArgumentNullException.ThrowIfNull(answer);
         const string header = "\r\nX-Node:";
         var end = answer.IndexOf("\r\n\r\n", StringComparison.Ordinal);
         if (end < 0)

@@ -35,7 +35,6 @@ public static class InstalledAgents
     /// <param name="agent">For example <c>ocf:heartbeat:apache</c> or <c>fence_ipmilan</c>.</param>
     public static AgentDescription Describe(string agent)
     {
-        ArgumentNullException.ThrowIfNull(agent);
         return agent.Split(':') switch
         {
             ["ocf", var provider, var type] when IsName(provider) && IsName(type) =>

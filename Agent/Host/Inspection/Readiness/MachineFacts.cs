@@ -25,7 +25,6 @@ public sealed record MachineFacts(string Name, string Release, bool ClockIsSynch
 
     public static MachineFacts Read(IKernel kernel)
     {
-        ArgumentNullException.ThrowIfNull(kernel);
         return new(
             kernel.Settings.Read("kernel/hostname") ?? "",
             kernel.Settings.Read("kernel/osrelease") ?? "",

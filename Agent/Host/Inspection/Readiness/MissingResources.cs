@@ -14,7 +14,6 @@ public static class MissingResources
     /// <summary>Null when the node may run no resource that needs any.</summary>
     public static PreflightFinding? Of(ClusterTopology topology, string node)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var resources = topology.Groups.Where(g => !g.Disabled && Planner.IsCandidate(topology, g, node))
             .SelectMany(g => g.Resources.Where((r, place) => r is not CommandResource || !g.Resources.Take(place).Any(MayBringPrograms)))
             .Where(r => !r.EndsWithLease && !GroupConditions.IsStoredScript(r)).ToList();

@@ -9,7 +9,6 @@ public static class Preflight
 {
     public static IReadOnlyList<PreflightFinding> Of(MachineFacts machine, string node, ClusterTopology? topology)
     {
-        ArgumentNullException.ThrowIfNull(machine);
         var findings = new List<PreflightFinding>
         {
             machine.Name == node
@@ -46,7 +45,6 @@ public static class Preflight
     /// <param name="unusable">The warnings of paths that could not be opened.</param>
     public static PreflightFinding OfPorts(ClusterTopology topology, IReadOnlyList<PeerReport> peers, IReadOnlyList<string> unusable)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         foreach (var path in topology.Paths.Where(p => p.Kind != PathKind.Serial && p.Interface != LocalInterfaces.None))
         {
             if (WarningDescriptors.Names(unusable, NodeWarning.PathUnusable, path.Name))

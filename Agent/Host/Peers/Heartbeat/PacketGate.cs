@@ -54,7 +54,6 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     /// <param name="retired">A packet under one of these is refused like any unknown key's, but sets <see cref="Stranger"/>.</param>
     public void Use(KeyRing ring, IReadOnlyList<HeartbeatKey>? retired = null)
     {
-        ArgumentNullException.ThrowIfNull(ring);
         (_keys, _retired) = (Usable(ring.Keys), Usable(retired ?? []));
         _sendWith = Array.FindIndex(_keys, k => k.Id == ring.SendWith);
     }
@@ -94,7 +93,6 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     /// <summary>How the encoded heartbeat goes over UDP. A long one goes both ways unless all peers are known to be alike.</summary>
     public (bool Whole, int Pieces) FormsFor(IReadOnlyList<string> peers)
     {
-        ArgumentNullException.ThrowIfNull(peers);
         if (_bodyLength <= HeartbeatPiece.LongestBody)
             return (true, 0);
         var (whole, pieces) = (false, false);

@@ -49,7 +49,6 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
     /// <summary>Keeps the sockets of paths that stay as they are.</summary>
     public void Apply(ClusterTopology topology, Instant now)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var kept = new List<Entry>();
         foreach (var declared in topology.Paths)
         {
@@ -96,7 +95,6 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
     /// <summary>The same packet on every path at once, sealed for each.</summary>
     public void Send(PacketGate gate, byte[] buffer)
     {
-        ArgumentNullException.ThrowIfNull(gate);
         var forms = gate.FormsFor(_peers);
         for (var i = 0; i < _entries.Count; i++)
         {
@@ -124,7 +122,6 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
     /// <summary>On one path alone, where that is a fast one; lost without a word when it cannot be sent.</summary>
     public void SendOn(int index, PacketGate gate, byte[] buffer)
     {
-        ArgumentNullException.ThrowIfNull(gate);
         for (var copy = 0; copy < gate.Copies && index < Count && _entries[index].Path is UdpPath path; copy++)
             path.Send(buffer.AsSpan(0, gate.Seal(index, copy, buffer)));
     }

@@ -12,7 +12,6 @@ public static class PathWires
     /// <summary>A warning for each wire that carries several, e.g. <c>paths-share-wire eth1: direct, all</c>. Pure.</summary>
     public static IReadOnlyList<string> Warnings(ClusterTopology topology, string node, IReadOnlyList<Link> links, IReadOnlyList<InterfaceAddress> addresses)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var declared = topology.Nodes.FirstOrDefault(n => n.Name == node)?.Addresses ?? [];
         return
         [

@@ -51,7 +51,6 @@ public sealed class SerialPath : IOpenPath
     /// <exception cref="KernelException">The line cannot be used.</exception>
     public static SerialPath Open(HeartbeatPath declared)
     {
-        ArgumentNullException.ThrowIfNull(declared);
         return new SerialPath(SerialPort.Open(declared.Device ?? "", declared.Baud), declared.Baud);
     }
 

@@ -52,8 +52,6 @@ public sealed class UdpPath : IOpenPath
     /// <exception cref="SocketException">The interface or the address is missing, or the port is taken.</exception>
     public static UdpPath Open(HeartbeatPath declared, string node, IReadOnlyList<Node> nodes)
     {
-        ArgumentNullException.ThrowIfNull(declared);
-        ArgumentNullException.ThrowIfNull(nodes);
         if (declared.Interface is { } name && InterfaceIndex.Of(name) == 0)
             throw new SocketException((int)SocketError.AddressNotAvailable, Sentence.Text($"there is no interface {name}"));
         return declared.Kind switch

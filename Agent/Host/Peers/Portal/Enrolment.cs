@@ -22,8 +22,6 @@ public static class Enrolment
     public static async Task<AgentIdentity> EnrollAsync(StateDirectory state, PortalAddress portal, string token, string node, string kind,
         bool mayChangeCluster, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(state);
-        ArgumentNullException.ThrowIfNull(portal);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new EnrollRequest(token, node, Convert.ToBase64String(key.ExportSubjectPublicKeyInfo()));
         var answer = await AskAsync(portal, request, cancellationToken);
@@ -63,8 +61,6 @@ public static class Enrolment
     public static async Task<AgentIdentity> AdoptAsync(
         StateDirectory state, PortalAddress portal, string token, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(state);
-        ArgumentNullException.ThrowIfNull(portal);
         using var key = state.ReadKey();
         if (key is null || state.ReadIdentity() is not { } old || state.ReadKeyRing() is not { } keys
             || state.ReadRevision() is not { ForWatching: false } revision

@@ -33,7 +33,6 @@ public sealed class PortalAddress
     /// <exception cref="AgentException">Neither form.</exception>
     public static PortalAddress Parse(string text, PortalTrust? trust = null, Uri? proxy = null)
     {
-        ArgumentNullException.ThrowIfNull(text);
         if (text.StartsWith("unix:", StringComparison.Ordinal))
         {
             var path = text["unix:".Length..];

@@ -21,7 +21,6 @@ public static class PortalConnection
     /// <param name="token">Called at every connect: each takes a new challenge.</param>
     public static HubConnection Create(PortalAddress portal, Func<CancellationToken, ValueTask<string?>> token, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(portal);
         var builder = new HubConnectionBuilder().WithUrl(new Uri(portal.Root, "hubs/agent"), HttpTransportType.WebSockets, o =>
         {
             o.SkipNegotiation = true;

@@ -27,7 +27,6 @@ public sealed class PortalSignIn(PortalAddress portal, Guid agentId, ECDsa key)
     /// <summary>IEEE P1363 form, base64url.</summary>
     public static string Sign(Guid agentId, string nonce, ECDsa key)
     {
-        ArgumentNullException.ThrowIfNull(key);
         return Base64Url.EncodeToString(key.SignData(Encoding.UTF8.GetBytes(AgentCredential.Text(agentId, nonce)), HashAlgorithmName.SHA256));
     }
 }

@@ -43,7 +43,6 @@ public sealed class PortalTrust(string? fingerprint = null, string? caFile = nul
     /// <returns>True if the server is trusted from now on.</returns>
     public async Task<bool> FollowAsync(PortalAddress portal, Guid cluster, string clusterKey, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(portal);
         if (Refusal is null || caFile is not null)
             return false;
         var (nonce, shown, signedByCa) = (Guid.NewGuid(), "", false);

@@ -19,7 +19,6 @@ public sealed class ReportSplitter
     /// <param name="elapsed">Since the report before.</param>
     public (IReadOnlyList<ReportRows> Rows, NodeReport Report) Split(NodeReport report, TimeSpan elapsed)
     {
-        ArgumentNullException.ThrowIfNull(report);
         if (report.Warnings.Count > MostLines || report.Table.Drift.Count > MostLines)
         {
             var worst = report.Warnings.OrderByDescending(warning => WarningDescriptors.Of(warning).Severity).Take(MostLines);

@@ -12,15 +12,12 @@ public static class ParcelPacking
     /// <summary>For a revision that is held and not handed on.</summary>
     public static RevisionParcel Kept(RevisionEnvelope revision)
     {
-        ArgumentNullException.ThrowIfNull(revision);
         return new RevisionParcel(revision.Number, AgentMemory.ShortHash(revision.Hash), ReadOnlyMemory<byte>.Empty);
     }
 
     /// <summary>Null when the ring has no usable key.</summary>
     public static RevisionParcel? Pack(RevisionEnvelope revision, KeyRing ring)
     {
-        ArgumentNullException.ThrowIfNull(revision);
-        ArgumentNullException.ThrowIfNull(ring);
         return Seal.Pack(revision, ContractJson.Default.RevisionEnvelope, ring) is { } bytes
             ? new RevisionParcel(revision.Number, AgentMemory.ShortHash(revision.Hash), bytes)
             : null;
@@ -29,7 +26,6 @@ public static class ParcelPacking
     /// <summary>Null when the bytes are no revision, or of a key that is not on the ring.</summary>
     public static RevisionEnvelope? Unpack(ReadOnlySpan<byte> bytes, KeyRing ring)
     {
-        ArgumentNullException.ThrowIfNull(ring);
         return Seal.Unpack(bytes, ContractJson.Default.RevisionEnvelope, ring);
     }
 }

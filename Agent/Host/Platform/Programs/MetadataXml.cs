@@ -14,7 +14,6 @@ public static class MetadataXml
     /// <summary>Null if the text is not such a document.</summary>
     public static AgentMetadata? Read(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         try
         {
             // OCF agents name a DTD that is not beside them.

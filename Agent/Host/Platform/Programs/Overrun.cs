@@ -19,7 +19,6 @@ public sealed class Overrun(Func<bool> hasProgressed)
     /// <param name="endsWithin">Waits for the work's end, for at most the given time.</param>
     public bool Await(Func<TimeSpan, bool> endsWithin, TimeSpan timeout, CancellationToken cancellation = default)
     {
-        ArgumentNullException.ThrowIfNull(endsWithin);
         var began = LeaseClock.Now;
         var progressedAt = began;
         while (!endsWithin(Interval < timeout ? Interval : timeout))

@@ -67,7 +67,6 @@ public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, Sen
     /// </summary>
     public static string Excerpt(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         var plain = string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
         var said = string.Join(' ', plain.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
         if (said.Length > LongestWord)

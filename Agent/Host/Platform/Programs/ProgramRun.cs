@@ -26,7 +26,6 @@ public static class ProgramRun
     /// <param name="cancellation">Ends the program like a timeout does.</param>
     public static ProgramEnd Run(ProgramCall call, TimeSpan longest, CancellationToken cancellation = default)
     {
-        ArgumentNullException.ThrowIfNull(call);
         if (Find(call.Arguments[0]) is not { } program)
             return new ProgramEnd(null, "", "", $"there is no program {call.Arguments[0]} on this node") { Missing = true };
         try
@@ -68,7 +67,6 @@ public static class ProgramRun
     /// <summary>The program's path; null when this node has none of that name.</summary>
     public static string? Find(string program)
     {
-        ArgumentNullException.ThrowIfNull(program);
         if (program.Contains('/', StringComparison.Ordinal))
             return File.Exists(program) ? program : null;
         var path = Environment.GetEnvironmentVariable("PATH")?.Split(':', StringSplitOptions.RemoveEmptyEntries) ?? [];

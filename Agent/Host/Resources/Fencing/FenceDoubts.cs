@@ -26,7 +26,6 @@ public sealed class FenceDoubts(Action<string, string, string> doubted)
     /// <summary>Forgets what is known of devices that were changed or removed.</summary>
     public void Follow(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var devices = topology.FenceDevices.Select(Text).ToHashSet(StringComparer.Ordinal);
         lock (_lock)
             _claims.RemoveAll(c => !devices.Contains(c.Settings));

@@ -26,7 +26,6 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     /// <param name="done">On another thread, the moment it is certain: null, or why no level could do it.</param>
     public void Fence(ClusterTopology topology, string node, Action<Sentence?> done)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         if (_underWay.TryAdd(node, new Request()))
             _workers.GetOrAdd(node, name => new Worker("fence " + name)).Post(() => Fence(FencePlan.Levels(topology, node), node, done));
     }

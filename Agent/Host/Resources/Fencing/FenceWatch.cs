@@ -36,7 +36,6 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
 
     public void Follow(ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         Doubts?.Follow(topology);
         _worker.Post(() =>
         {

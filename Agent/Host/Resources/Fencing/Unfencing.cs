@@ -40,7 +40,6 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     /// <summary>Called with each of the loop's reports, on its thread, so it takes no lock.</summary>
     public void Hear(NodeReport report)
     {
-        ArgumentNullException.ThrowIfNull(report);
         // An agent that hung never saw itself outside the cluster.
         var outside = !IsQuorate(report) || report.UptimeMs - _latest?.UptimeMs > _topology?.Timing.DeadtimeMs + Tick.TotalMilliseconds;
         var before = outside ? [] : _members;
@@ -65,7 +64,6 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     /// <summary>A built-in condition for each of the groups that must wait or cannot run here.</summary>
     public IReadOnlyList<ConditionReport> Look(ClusterTopology topology, IReadOnlyList<Group> groups)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         lock (_lock)
         {
             if (!ReferenceEquals(topology, _topology))

@@ -12,7 +12,6 @@ public static class ControlClient
     /// <summary>A step of a cut-over, answered as the portal's command would be; null: no agent answers.</summary>
     public static CommandResult? CutOver(string stateDirectory, AgentCommand command)
     {
-        ArgumentNullException.ThrowIfNull(command);
         try
         {
             var answer = Ask(stateDirectory, new ControlRequest(CutOverStep.Verb) { Step = command.Step, Peers = command.Peers });

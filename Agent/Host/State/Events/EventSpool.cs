@@ -56,7 +56,6 @@ public sealed class EventSpool : IDisposable
     /// <exception cref="IOException">The disk is full or refuses. Events up to <see cref="LastSequence"/> are written, those after it are not.</exception>
     public void Append(IReadOnlyList<NodeEvent> events)
     {
-        ArgumentNullException.ThrowIfNull(events);
         for (var written = 0; written < events.Count;)
         {
             if (_writing is null || _segments[^1].Events >= _limits.SegmentEvents)

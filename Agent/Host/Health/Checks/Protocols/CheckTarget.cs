@@ -15,8 +15,6 @@ public sealed class CheckTarget
 
     public CheckTarget(VirtualService service, RealServer server)
     {
-        ArgumentNullException.ThrowIfNull(service);
-        ArgumentNullException.ThrowIfNull(server);
         Service = service.Name;
         Name = IpvsCompiler.ServerName(service, server);
         Alias = server.Name;
@@ -67,7 +65,6 @@ public sealed class CheckTarget
     /// <summary>True when nothing that a check's result depends on has changed.</summary>
     public bool Asks(CheckTarget other)
     {
-        ArgumentNullException.ThrowIfNull(other);
         // Two revisions never share the list of a command, and records compare lists by reference.
         return Check with { Command = other.Check.Command } == other.Check && Check.Command.SequenceEqual(other.Check.Command, StringComparer.Ordinal)
             && Server.Equals(other.Server) && Protocol == other.Protocol && VirtualAddress == other.VirtualAddress && VirtualPort == other.VirtualPort && Alias == other.Alias;
