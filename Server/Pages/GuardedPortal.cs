@@ -35,6 +35,8 @@ public class GuardedPortal : DispatchProxy
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
+        ArgumentNullException.ThrowIfNull(targetMethod);
+        ArgumentNullException.ThrowIfNull(args);
         var user = CurrentUser();
         var (index, filters) = Calls[targetMethod];
         var cluster = index < 0 ? null : (string?)args[index] ?? Hidden;

@@ -21,5 +21,6 @@ public sealed record ClusterAlert(string Kind, string Subject, DateTimeOffset Op
     public string? Item => Data.GetValueOrDefault("item");
 
     /// <value>As that of its problem, such as <c>node-lost:lb1</c>.</value>
-    internal string Key => ClusterProblem.KeyOf(Kind, Subject, Item);
+    [JsonIgnore]
+    public string Key => ClusterProblem.KeyOf(Kind, Subject, Item);
 }

@@ -9,7 +9,7 @@ public sealed record ClusterAvailability(DateTimeOffset From, DateTimeOffset To,
     public const int Days = 30;
 
     /// <summary>Three years and a month, so that the oldest of 36 calendar months is still whole.</summary>
-    internal const int KeptDays = 1_130;
+    public const int KeptDays = 1_130;
 
     /// <summary>The half hours of <see cref="ServiceAvailability.LastDay"/>.</summary>
     public const int Slices = 48;

@@ -31,7 +31,7 @@ public sealed record ConditionReport
     public const string StandbyTest = "standby-test";
 
     /// <summary>The name of that mark on a node whose agent may not send ARP or neighbour advertisements.</summary>
-    internal const string Announcement = "announcement";
+    public const string Announcement = "announcement";
 
     /// <value>The group whose placement it affects.</value>
     public required string Group { get; init; }

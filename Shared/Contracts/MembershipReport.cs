@@ -79,7 +79,8 @@ public sealed record PeerReport
     public ulong Life { get; init; }
 
     /// <value>Null while it is up, or if it was never heard. Only for use inside the agent.</value>
-    internal LastWord? LastWord { get; init; }
+    [JsonIgnore]
+    public LastWord? LastWord { get; init; }
 
     /// <value>How it is heard on each heartbeat path.</value>
     public IReadOnlyList<PathReport> Paths { get; init; } = [];
@@ -88,7 +89,7 @@ public sealed record PeerReport
 /// <summary>What the last heartbeat of a lost peer showed.</summary>
 /// <param name="AliveAtTicks">By this node's boot clock: when the peer was certainly still running.</param>
 /// <param name="Groups">Those that it ran.</param>
-internal sealed record LastWord(long AliveAtTicks, IReadOnlyList<string> Groups);
+public sealed record LastWord(long AliveAtTicks, IReadOnlyList<string> Groups);
 
 /// <summary>One path to one peer, as this node hears it; the peer's own report tells the other direction.</summary>
 public sealed record PathReport

@@ -40,5 +40,5 @@ public static class OrderCause
     public const string Stopped = "stopped";
 
     /// <summary>Watched software has moved the group, and does not say why.</summary>
-    internal const string Watched = "watched";
+    public const string Watched = "watched";
 }

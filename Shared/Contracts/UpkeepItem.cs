@@ -3,12 +3,12 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>Something of the portal's own that will stop working unless somebody acts.</summary>
 public sealed record UpkeepItem
 {
-    internal const string Token = "token";
-    internal const string Certificate = "certificate";
-    internal const string Database = "database";
+    public const string Token = "token";
+    public const string Certificate = "certificate";
+    public const string Database = "database";
 
     /// <summary>The warning of a known end comes so long before it.</summary>
-    internal static readonly TimeSpan Notice = TimeSpan.FromDays(14);
+    public static readonly TimeSpan Notice = TimeSpan.FromDays(14);
 
     /// <value>token, certificate or database.</value>
     public required string Kind { get; init; }

@@ -5,10 +5,10 @@ namespace ClusterPortal.Shared.CutOver;
 
 /// <param name="IsWeighted">Its failure changes the priority, and causes no FAULT.</param>
 /// <param name="IsReverse">keepalived wants it to fail.</param>
-internal sealed record TrackedScript(string Name, bool IsWeighted, bool IsReverse);
+public sealed record TrackedScript(string Name, bool IsWeighted, bool IsReverse);
 
 /// <summary>A vrrp_instance in one node's keepalived.conf, with all that can keep it from becoming master.</summary>
-internal sealed record TrackedInstance(string Name)
+public sealed record TrackedInstance(string Name)
 {
     private const double LongestAdvertSeconds = 255;
 

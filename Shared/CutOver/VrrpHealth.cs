@@ -5,17 +5,17 @@ namespace ClusterPortal.Shared.CutOver;
 
 /// <summary>Why the previous software would not take over on a node.</summary>
 /// <param name="IsUnknown">It may well take over, but nothing shows that.</param>
-internal sealed record WatchFault(Sentence Reason, bool IsUnknown = false);
+public sealed record WatchFault(Sentence Reason, bool IsUnknown = false);
 
 /// <summary>What the kernel shows without keepalived's help.</summary>
 /// <param name="Addresses">Those that are set.</param>
 /// <param name="UpLinks">The interfaces that are up and have a carrier.</param>
 /// <param name="AddressedLinks">The interfaces that have an address for adverts.</param>
-internal sealed record VrrpHost(IReadOnlySet<string> Addresses, IReadOnlySet<string> UpLinks, IReadOnlySet<string> AddressedLinks);
+public sealed record VrrpHost(IReadOnlySet<string> Addresses, IReadOnlySet<string> UpLinks, IReadOnlySet<string> AddressedLinks);
 
 /// <summary>Judges one keepalived by its log, its configuration and the kernel. Silence counts as good only in a whole log.</summary>
 /// <param name="instances">Null: the configuration cannot be read.</param>
-internal sealed class VrrpHealth(VrrpLog log, IReadOnlyList<TrackedInstance>? instances, VrrpHost host)
+public sealed class VrrpHealth(VrrpLog log, IReadOnlyList<TrackedInstance>? instances, VrrpHost host)
 {
     private const int MostNamed = 5;
 

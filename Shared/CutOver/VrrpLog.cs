@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.CutOver;
 /// What the log of one VRRP process of keepalived has told so far. It logs only changes, so the last line about an instance or a script
 /// holds. To take the last line again changes nothing.
 /// </summary>
-internal sealed partial class VrrpLog
+public sealed partial class VrrpLog
 {
     public const string Master = "MASTER";
     public const string Fault = "FAULT";

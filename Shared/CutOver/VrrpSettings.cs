@@ -13,7 +13,7 @@ namespace ClusterPortal.Shared.CutOver;
 /// the import refuses. Instances may have other names on other nodes, so a setting is named after a VIP or a router id.
 /// </summary>
 /// <param name="key">Without a key, the digest of a password of eight characters could be reversed.</param>
-internal sealed class VrrpSettings(HeartbeatKey key)
+public sealed class VrrpSettings(HeartbeatKey key)
 {
     private const int DigestBytes = 8;
 

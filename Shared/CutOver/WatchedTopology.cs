@@ -8,7 +8,7 @@ namespace ClusterPortal.Shared.CutOver;
 /// Makes the topology of a cluster whose machines have added themselves. Nobody is there to answer the import's questions, so where it
 /// fails, the result is an outline: enough to watch the cluster, and marked as incomplete.
 /// </summary>
-internal static class WatchedTopology
+public static class WatchedTopology
 {
     public static Sentence NotTakenOver => $"This cluster is only watched, and its agents have no heartbeat keys. Take it over first.";
 

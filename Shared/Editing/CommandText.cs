@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace ClusterPortal.Shared.Editing;
 
 /// <summary>A command as people type it: on one line with quotes, or with a line for each argument. Nothing in it is expanded.</summary>
-internal static partial class CommandText
+public static partial class CommandText
 {
     /// <summary>A quotation mark that is never closed is an ordinary character.</summary>
     [GeneratedRegex("""(?:'(?<part>[^']*)'|"(?<part>[^"]*)"|(?<part>\S))+""", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]

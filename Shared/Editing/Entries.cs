@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace ClusterPortal.Shared.Editing;
 
 /// <summary>Steps on the lists of a topology's JSON that several edits share.</summary>
-internal static class Entries
+public static class Entries
 {
     public static IEnumerable<JsonObject> All(this JsonObject owner, string list) => (owner[list] as JsonArray ?? []).OfType<JsonObject>();
 

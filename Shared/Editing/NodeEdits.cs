@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace ClusterPortal.Shared.Editing;
 
 /// <summary>Adds and removes nodes in a topology's JSON, for the dialogs and the command lines.</summary>
-internal static class NodeEdits
+public static class NodeEdits
 {
     /// <summary>A third voter turns the policy two-node into majority.</summary>
     public static JsonObject Add(JsonObject document, JsonObject entry)

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Editing;
 
 /// <summary>Adds resources to a topology's JSON, for the dialogs and the command lines.</summary>
-internal static class ResourceEdits
+public static class ResourceEdits
 {
     /// <summary>The groups that a VIP can move with.</summary>
     public static IEnumerable<string> Movable(ClusterTopology cluster) =>

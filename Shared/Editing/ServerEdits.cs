@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Editing;
 
 /// <summary>Adds real servers to a topology's JSON, for the dialogs and the command lines.</summary>
-internal sealed class ServerEdits(ClusterTopology topology)
+public sealed class ServerEdits(ClusterTopology topology)
 {
     /// <value>The cluster's real servers and nodes, one for each address.</value>
     public List<RealServer> Known { get; } = KnownIn(topology);

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Editing;
 
 /// <summary>Adds virtual services to a topology's JSON, for the dialogs and the command lines.</summary>
-internal static class ServiceEdits
+public static class ServiceEdits
 {
     /// <summary>The service is in no IPVS table until <see cref="ServiceHolder.Assign"/> puts it there.</summary>
     public static JsonObject Add(JsonObject document, JsonObject entry)

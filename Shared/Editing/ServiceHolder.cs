@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace ClusterPortal.Shared.Editing;
 
 /// <summary>Puts a service into the IPVS table of the group that has its VIP. A service in no table would never answer.</summary>
-internal static class ServiceHolder
+public static class ServiceHolder
 {
     /// <param name="original">The service that was edited or copied. Its table is used where no VIP decides, as for a mark.</param>
     public static void Assign(JsonObject document, JsonObject service, string original)

@@ -6,7 +6,7 @@ using YamlDotNet.Core;
 namespace ClusterPortal.Shared.Editing;
 
 /// <summary>One value from a command line, which is read as a topology file would read it in the same place.</summary>
-internal sealed class TypedValue
+public sealed class TypedValue
 {
     private readonly YamlValue _value;
 

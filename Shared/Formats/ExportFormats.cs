@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Formats;
 
 /// <summary>The formats of an export by name. Each takes a topology whose secrets are hidden.</summary>
-internal static class ExportFormats
+public static class ExportFormats
 {
     public static readonly Dictionary<string, Func<ClusterTopology, IReadOnlyList<ExportedFile>>> Writers = new(StringComparer.Ordinal)
     {

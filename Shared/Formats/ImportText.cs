@@ -19,9 +19,9 @@ public static class ImportText
         return [.. Groups(report), .. Findings(report)];
     }
 
-    internal static IEnumerable<string> Groups(ImportReport report) => report.Topology is { } topology ? GroupOutline.Lines(topology) : [];
+    public static IEnumerable<string> Groups(ImportReport report) => report.Topology is { } topology ? GroupOutline.Lines(topology) : [];
 
-    internal static IEnumerable<string> Findings(ImportReport report) =>
+    public static IEnumerable<string> Findings(ImportReport report) =>
         [.. Differences(report), .. Section("Other warnings:", OtherWarnings(report)), .. Questions(report)];
 
     private static IEnumerable<string> Differences(ImportReport report)

@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.Ipvs;
 
 /// <summary>The real servers that have one address, in all virtual services.</summary>
 /// <param name="Name">Names no other machine: its node, or else the one name of its servers, or else its address.</param>
-internal sealed record ServerMachine(string Name, IPAddress Address, bool IsNode, IReadOnlyList<RealServer> Servers)
+public sealed record ServerMachine(string Name, IPAddress Address, bool IsNode, IReadOnlyList<RealServer> Servers)
 {
     /// <value>A machine without an agent has no other record of being out of service.</value>
     public bool IsDrained => Servers.All(server => server.Drain);
@@ -15,7 +15,7 @@ internal sealed record ServerMachine(string Name, IPAddress Address, bool IsNode
 }
 
 /// <summary>Groups a topology's real servers by address, because a machine is patched and fails as a whole.</summary>
-internal sealed class ServerMachines
+public sealed class ServerMachines
 {
     private static readonly ConditionalWeakTable<ClusterTopology, ServerMachines> Known = [];
 

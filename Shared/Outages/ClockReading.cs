@@ -4,7 +4,7 @@ namespace ClusterPortal.Shared.Outages;
 
 /// <summary>A moment by a clock that never steps: that of one boot of a node, or of one portal. See <see cref="Clocks"/>.</summary>
 /// <param name="Us">Microseconds. A portal's clock counts them from 1970.</param>
-internal readonly record struct ClockReading(string Clock, long Us)
+public readonly record struct ClockReading(string Clock, long Us)
 {
     public const string PortalPrefix = "portal-";
 

@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.Outages;
 /// Relates the clocks of a cluster's boots and portals by their round trips. Wall clocks may be wrong by hours, so they serve only where
 /// no chain of round trips connects two clocks.
 /// </summary>
-internal sealed class Clocks
+public sealed class Clocks
 {
     private const string Wall = "";
 

@@ -5,7 +5,7 @@ namespace ClusterPortal.Shared.Outages;
 /// <summary>What clients have lost lies between these ends. Every reader of a downtime gets its fields from here.</summary>
 /// <param name="HighMs">Null: nothing bounds it.</param>
 /// <param name="IsMeasured">A probe timed it.</param>
-internal readonly record struct DowntimeRange(long LowMs, long? HighMs, bool IsMeasured = false)
+public readonly record struct DowntimeRange(long LowMs, long? HighMs, bool IsMeasured = false)
 {
     /// <value>The one figure that availability counts; null if all that is known is "at least nothing".</value>
     public long? Ms => HighMs ?? (LowMs > 0 ? LowMs : null);

@@ -4,7 +4,7 @@ namespace ClusterPortal.Shared.Outages;
 
 /// <summary>A signal has changed between two moments: the last sample of its former value, and the first of the new one.</summary>
 /// <param name="From">Null: nobody knows until when it had the former value.</param>
-internal sealed record Fact(SignalKey Key, SignalValue Former, SignalValue Value, ClockReading? From, ClockReading To)
+public sealed record Fact(SignalKey Key, SignalValue Former, SignalValue Value, ClockReading? From, ClockReading To)
 {
     /// <value>The event that carried it, with the words for its cause.</value>
     public ClusterEvent? Source { get; init; }

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Outages;
 
 /// <summary>Facts as they travel and are stored: in events of the kind <see cref="EventKind.SignalChanged"/>.</summary>
-internal static class FactEvent
+public static class FactEvent
 {
     /// <summary>The particular with the speaker's clock at the time of the event. A probe's gaps have it too.</summary>
     public const string Clock = "clock";

@@ -2,7 +2,7 @@ namespace ClusterPortal.Shared.Outages;
 
 /// <summary>A clock's reading with its place among those of other clocks. Places only order: a duration comes from the readings.</summary>
 /// <param name="Place">See <see cref="Clocks.Place"/>.</param>
-internal readonly record struct Moment(ClockReading Reading, long Place)
+public readonly record struct Moment(ClockReading Reading, long Place)
 {
     /// <summary>The end of what still lasts.</summary>
     public static readonly Moment Never = new(new("", 0), long.MaxValue);
@@ -13,7 +13,7 @@ internal readonly record struct Moment(ClockReading Reading, long Place)
 }
 
 /// <summary>The time between two moments.</summary>
-internal readonly record struct Stretch(Moment From, Moment To)
+public readonly record struct Stretch(Moment From, Moment To)
 {
     public bool IsEmpty => To.Place < From.Place;
 

@@ -10,7 +10,7 @@ namespace ClusterPortal.Shared.Outages;
 /// order they arrive. Where a result is wrong, correct the facts or widen the range; a rule that infers does not belong here.
 /// docs/dev/architecture.md has the rules.
 /// </summary>
-internal sealed class OutageRecord
+public sealed class OutageRecord
 {
     /// <summary>Routers and clouds have moved a VIP's traffic within this time, or never will.</summary>
     private const long LongestDeliveryUs = 120_000_000;

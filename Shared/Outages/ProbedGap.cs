@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Outages;
 
 /// <summary>A time in which a probe got no answer. It is a client's loss itself, so its ends are exact.</summary>
-internal sealed record ProbedGap(string Subject, ClusterEvent Ended, Stretch Length)
+public sealed record ProbedGap(string Subject, ClusterEvent Ended, Stretch Length)
 {
     private const double LongestMs = 1e11;
 

@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.Outages;
 /// <summary>One subject's down time with the unknown time that adjoins it, or a change of its holder.</summary>
 /// <param name="From">The last moment at which it was served. Without a high end: the first at which it was not.</param>
 /// <param name="Downtime">If it lasts: only what has ended of it.</param>
-internal sealed record RecordedOutage(DateTimeOffset From, DowntimeRange Downtime)
+public sealed record RecordedOutage(DateTimeOffset From, DowntimeRange Downtime)
 {
     /// <value>Null: it has ended. The end of time: it lasts, but the subject is only in doubt now.</value>
     public DateTimeOffset? DownSince { get; init; }

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace ClusterPortal.Shared.Outages;
 
 /// <summary>Another clock showed a reading between two readings of the own one. That relates the two, with a known error.</summary>
-internal readonly record struct RoundTrip(long AskedUs, ClockReading Answer, long AnsweredUs)
+public readonly record struct RoundTrip(long AskedUs, ClockReading Answer, long AnsweredUs)
 {
     /// <summary>Leaves out what cannot be read.</summary>
     public static IEnumerable<RoundTrip> ParseAll(string? text)

@@ -1,7 +1,7 @@
 namespace ClusterPortal.Shared.Outages;
 
 /// <summary>One thing that is known to be good or bad about a group or a virtual service.</summary>
-internal enum Signal
+public enum Signal
 {
     /// <summary>The group runs on a node: its VIP is set, the VIP filter is open, and the interface has a carrier.</summary>
     Holds,
@@ -16,7 +16,7 @@ internal enum Signal
     Served,
 }
 
-internal enum SignalValue
+public enum SignalValue
 {
     Good,
     Bad,
@@ -31,7 +31,7 @@ internal enum SignalValue
 /// <param name="Node">The node that it is about, which need not be the one that tells.</param>
 /// <param name="Subject">See <see cref="Subjects"/>.</param>
 /// <param name="Part">Which condition or test; empty if the subject has only one such signal.</param>
-internal readonly record struct SignalKey(Signal Signal, string Node, string Subject, string Part = "")
+public readonly record struct SignalKey(Signal Signal, string Node, string Subject, string Part = "")
 {
     /// <summary>Begins the part of a client check, which shows more than ping does.</summary>
     public const string Check = "check ";

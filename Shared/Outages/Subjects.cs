@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Outages;
 
 /// <summary>The names under which facts and stored spans know a group or a virtual service, such as <c>group:web</c>.</summary>
-internal static class Subjects
+public static class Subjects
 {
     private const string GroupPrefix = "group:";
     private const string ServicePrefix = "service:";

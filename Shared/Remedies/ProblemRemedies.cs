@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Remedies;
 
 /// <summary>The remedies from which the rules in Status/Diagnosis choose.</summary>
-internal static class ProblemRemedies
+public static class ProblemRemedies
 {
     public static Sentence AllowNode(string node) => $"Allow {node} in the group's preferences.";
 

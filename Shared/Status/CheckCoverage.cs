@@ -8,7 +8,7 @@ namespace ClusterPortal.Shared.Status;
 /// On which candidates of a group some condition checks the service behind its VIPs. A failover takes a node without one for healthy.
 /// </summary>
 /// <param name="Checks">The conditions that can tell whether a service runs.</param>
-internal sealed record CheckCoverage(Group Group, List<NodeCondition> Checks, List<string> Checked, List<string> Omitted)
+public sealed record CheckCoverage(Group Group, List<NodeCondition> Checks, List<string> Checked, List<string> Omitted)
 {
     /// <value>
     /// The lists look like those that a recipe or init wrote before the cluster grew. An import of keepalived lists nodes on purpose,

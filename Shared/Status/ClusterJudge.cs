@@ -19,7 +19,7 @@ public static class ClusterJudge
         [.. clusters.OrderBy(c => (!IsSilent(c), Rank(c.Verdict.Grade))).ThenBy(c => c.Cluster.Name, StringComparer.Ordinal)];
 
     /// <summary>It has agents, and none of them reports.</summary>
-    internal static bool IsSilent(ClusterSummary cluster) => cluster.Problems.Any(problem => problem.Code == ProblemCode.ClusterSilent);
+    public static bool IsSilent(ClusterSummary cluster) => cluster.Problems.Any(problem => problem.Code == ProblemCode.ClusterSilent);
 
     /// <summary>Sort key of a grade: what needs attention comes first.</summary>
     public static int Rank(string grade) => grade switch { "bad" => 0, "warn" => 1, "unknown" => 2, _ => 3 };

@@ -83,13 +83,13 @@ public sealed class ClusterView
     public bool HasQuorum { get; }
 
     /// <value>Other software runs the cluster, so quorum means nothing. The reports show what that software holds.</value>
-    internal bool IsObserved { get; }
+    public bool IsObserved { get; }
 
     /// <summary>Observers form no partition, so their reports count instead.</summary>
-    internal bool IsUp(string node) => IsObserved ? IsReporting(node) : Members.Contains(node);
+    public bool IsUp(string node) => IsObserved ? IsReporting(node) : Members.Contains(node);
 
     /// <value>For plans, actions and rollouts. See <see cref="Watching"/>.</value>
-    internal ClusterView WithoutWatch => field ??= _isWatched ? Of(Status.WithoutWatch(), _now) : this;
+    public ClusterView WithoutWatch => field ??= _isWatched ? Of(Status.WithoutWatch(), _now) : this;
 
     /// <value>The reports of the nodes with quorum, or all if none has. A partitioned node sees failures that are only its own.</value>
     public IReadOnlyList<NodeReport> Deciding { get; }
@@ -119,7 +119,7 @@ public sealed class ClusterView
     public ServedView Served => _served ??= new(this);
 
     /// <value><see cref="Served"/> for people and metrics, without the claims that a warning puts in doubt. Nothing moves by it.</value>
-    internal IReadOnlyList<ServedStatus> ServedAsShown => _servedAsShown ??= LocalOnlyRules.Qualify(this);
+    public IReadOnlyList<ServedStatus> ServedAsShown => _servedAsShown ??= LocalOnlyRules.Qualify(this);
 
     /// <value>The most severe first, and each cause before its effects.</value>
     public IReadOnlyList<ClusterProblem> Problems => _problems ??= ProblemList.Of(this);
@@ -250,7 +250,7 @@ public sealed class ClusterView
             : at;
 
     /// <summary>A time from a current report on the portal's clock, whatever the node's clock shows.</summary>
-    internal DateTimeOffset? OnPortalClock(NodeReport report, DateTimeOffset? at) =>
+    public DateTimeOffset? OnPortalClock(NodeReport report, DateTimeOffset? at) =>
         at is { } moment && moment != default && moment <= report.At
         && (_current.GetValueOrDefault(report.Node) ?? _probes.Find(probe => probe.Name == report.Node)) is { } node
             ? Freshness.Before(node, report.At - moment)

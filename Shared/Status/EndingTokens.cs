@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Status;
 
 /// <summary>Which API tokens are worth a warning before they expire.</summary>
-internal static class EndingTokens
+public static class EndingTokens
 {
     /// <summary>Long enough for a job that runs once a month.</summary>
     private static readonly TimeSpan InUseFor = TimeSpan.FromDays(35);

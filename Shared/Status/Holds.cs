@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Status;
 
 /// <summary>What people are told about a node that has lost its lease, and keeps its services running for a time.</summary>
-internal static partial class Holds
+public static partial class Holds
 {
     /// <summary>Its state then says starting or started, although it neither starts nor serves.</summary>
     public static bool IsHeld(this GroupReport report) => report is { HoldRemainingMs: not null };

@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Status;
 
 /// <summary>The network itself is down, as while a switch reboots. What a node then fails to reach says nothing about others.</summary>
-internal static class NetworkSilence
+public static class NetworkSilence
 {
     /// <summary>Between two nodes, one loose cable looks the same.</summary>
     private const int FewestNodes = 3;

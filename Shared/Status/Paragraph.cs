@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Status;
 
 /// <summary>Puts messages one after the other, so that they can still be translated.</summary>
-internal static class Paragraph
+public static class Paragraph
 {
     /// <summary>A message that ends with a program's output has no full stop of its own.</summary>
     /// <param name="messages">At least one.</param>

@@ -88,7 +88,7 @@ public static class PlacementWords
     }
 
     /// <summary>The plan's remedies, with one for all nodes whose conditions fail.</summary>
-    internal static IEnumerable<RemedyReport> Remedies(PlacementReport plan)
+    public static IEnumerable<RemedyReport> Remedies(PlacementReport plan)
     {
         var fixes = plan.Remedies.Where(remedy => remedy.Action == "fix-condition").ToList();
         var nodes = string.Join(", ", fixes.Select(fix => fix.Node));

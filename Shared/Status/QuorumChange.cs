@@ -18,7 +18,7 @@ public sealed record QuorumChange(IReadOnlyList<string> WaitingFor, int Needed, 
     /// <summary>Null if the rule of <paramref name="topology"/> is in force, or is about to be.</summary>
     public static QuorumChange? Pending(ClusterStatus status, ClusterTopology topology) => Pending(ClusterView.Of(status), topology);
 
-    internal static QuorumChange? Pending(ClusterView view, ClusterTopology topology)
+    public static QuorumChange? Pending(ClusterView view, ClusterTopology topology)
     {
         if (topology.Quorum is { Policy: QuorumPolicy.TwoNode or QuorumPolicy.Ping } or { NoQuorum: NoQuorumPolicy.Ignore })
             return null;

@@ -5,7 +5,7 @@ namespace ClusterPortal.Shared.Status;
 
 /// <summary>The problem at the root of the verdict, if its message quotes the program or check that has failed.</summary>
 /// <param name="RepeatsVerdict">The verdict's sentence would only name the same problem, without those words.</param>
-internal sealed record QuotedCause(ClusterProblem Problem, bool RepeatsVerdict)
+public sealed record QuotedCause(ClusterProblem Problem, bool RepeatsVerdict)
 {
     /// <summary>Null: the cluster is healthy, or the verdict's own sentence says as much.</summary>
     public static QuotedCause? Of(ClusterView view)

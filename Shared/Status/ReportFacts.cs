@@ -31,7 +31,7 @@ public static class ReportFacts
     }
 
     /// <summary>The resources of a running group that are in service, which inserted VIPs need not be.</summary>
-    internal static IEnumerable<Resource> ResourcesInService(this GroupReport report, Group declared) =>
+    public static IEnumerable<Resource> ResourcesInService(this GroupReport report, Group declared) =>
         declared.Resources.Take(report.InService(declared)).ExceptBy(report.MissingVips ?? [], r => r.Name, StringComparer.Ordinal);
 
     /// <summary>The VIPs that are set and open in the VIP filter.</summary>

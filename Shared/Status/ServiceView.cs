@@ -17,7 +17,7 @@ public sealed record ServiceView(VirtualService Declared, NodeReport? Director, 
 
     /// <summary>Why the director gives a new connection to no real server; null if it does, or if there is no director.</summary>
     /// <param name="revision">The one that declares the service. A director with an older one may not know it yet.</param>
-    internal string? Outage(long revision)
+    public string? Outage(long revision)
     {
         if (Director is null)
             return null;

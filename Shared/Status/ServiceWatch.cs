@@ -53,7 +53,7 @@ public sealed class ServiceWatch
         path is [_, "groups", _, "resources", _, "address"] || (!Kept.IsEmpty && path is not [_, "description" or "alerts", ..]));
 
     /// <value>What the last look has found, and does not undo the change: a lost standby, or a new check that fails.</value>
-    internal IEnumerable<string> Warnings => _findings.Where(finding => finding is { Loss: Loss.Failover, Kind: FindingKind.Suspect })
+    public IEnumerable<string> Warnings => _findings.Where(finding => finding is { Loss: Loss.Failover, Kind: FindingKind.Suspect })
         .Select(finding => finding.Text).Concat(_answers?.Unproven ?? []).Take(MostReasons).Select(text => text.ToString());
 
     private ServedParts Kept => field ??= ServedParts.Of(_before, _plan);
@@ -90,7 +90,7 @@ public sealed class ServiceWatch
     }
 
     /// <summary>The nodes that reported before the change, and do not report the newest revision.</summary>
-    internal List<string> SilentIn(ClusterView now)
+    public List<string> SilentIn(ClusterView now)
     {
         var newest = Math.Max(_revision, now.Status.Cluster.Revision);
         var expected = now.Status.Nodes.Select(node => node.Name).Where(_before.IsReporting);

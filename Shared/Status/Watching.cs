@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.Status;
 /// Two readings of an observer's report. People want to see what the previous software runs. Plans, actions and rollouts must not count
 /// that, because no revision or command changes it.
 /// </summary>
-internal static class Watching
+public static class Watching
 {
     /// <summary>The only key of a machine that has added itself. Heartbeat keys are numbered from 1.</summary>
     public const byte DigestKeyId = 0;

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>Addresses, masks and ports as such files write them.</summary>
-internal static class Addresses
+public static class Addresses
 {
     /// <summary>An address written out in full: <c>1.2.3</c> and <c>10</c>, which inet_aton takes, are typing errors here.</summary>
     public static IPAddress? Parse(string text) => IsAmbiguous(text) ? null : ParseOctal(text);

@@ -3,7 +3,7 @@ using System.Net;
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>Makes a condition of a URL such as <c>dns://127.0.0.1/example.net</c>, for <c>init --check</c> and the recipes.</summary>
-internal static class CheckUrl
+public static class CheckUrl
 {
     private const string Name = "check";
 

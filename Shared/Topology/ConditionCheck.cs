@@ -5,7 +5,7 @@ namespace ClusterPortal.Shared.Topology;
 /// <summary>The health check that a condition stands for, whether the topology writes it in full or in a short form.</summary>
 /// <param name="Check">With the condition's timeout, and without address and port.</param>
 /// <param name="Port">0: it has none.</param>
-internal sealed record ConditionCheck(NodeCondition Condition, HealthCheck Check, string Address, int Port)
+public sealed record ConditionCheck(NodeCondition Condition, HealthCheck Check, string Address, int Port)
 {
     public const string Loopback = "127.0.0.1";
 

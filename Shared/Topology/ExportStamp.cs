@@ -32,7 +32,7 @@ public sealed partial record ExportStamp(long Revision, string Hash)
     public override string ToString() => NamesContent ? Hash : string.Create(CultureInfo.InvariantCulture, $"{Revision}-{Hash}");
 
     /// <summary>Whether the document is the export with this content, in its full or short form, without even a default added.</summary>
-    internal bool Fits(string json)
+    public bool Fits(string json)
     {
         if (CanonicalJson.Parse(json).Topology is not { } topology)
             return false;

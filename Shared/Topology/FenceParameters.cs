@@ -16,7 +16,7 @@ public static class FenceParameters
         parameters.Any(p => NamesAction(p.Key) && Plain(p.Value) is not ("reboot" or ""));
 
     /// <summary>Whether the agent is known to cut a node off its storage or network, so that <c>on</c> would undo the fencing.</summary>
-    internal static bool IsFabric(FenceDevice device) => Fabric.Contains(device.Agent, StringComparer.Ordinal) || BlocksNetwork(device);
+    public static bool IsFabric(FenceDevice device) => Fabric.Contains(device.Agent, StringComparer.Ordinal) || BlocksNetwork(device);
 
     /// <summary>
     /// Whether the device reports off once the node's network is blocked, while the node may still run. The metadata of these agents is

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>What the author of a refused field has probably meant.</summary>
-internal static partial class FieldAdvice
+public static partial class FieldAdvice
 {
     private const int LongestText = 64;
 

@@ -29,7 +29,7 @@ public sealed record IdleTimeouts
         };
     }
 
-    internal static IdleTimeouts Of(ClusterTopology topology) =>
+    public static IdleTimeouts Of(ClusterTopology topology) =>
         Of(topology.Groups.SelectMany(group => group.Resources).OfType<DirectorResource>());
 
     /// <summary>The three timeouts in the order of ipvsadm --set.</summary>

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>Joins the changes that two people made to one document. Entries of lists are matched by what names them.</summary>
-internal sealed class JsonMerge
+public sealed class JsonMerge
 {
     /// <value>Pointers of what both changed, each otherwise. There my value wins.</value>
     public List<string> Contradictions { get; } = [];

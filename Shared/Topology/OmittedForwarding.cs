@@ -7,7 +7,7 @@ namespace ClusterPortal.Shared.Topology;
 /// A server that is added to a service without "forwarding" gets the method of the other servers. In a new service, and for a server
 /// that uses direct routing today, the omission still means gate, because the short exports of earlier releases leave that value out.
 /// </summary>
-internal static class OmittedForwarding
+public static class OmittedForwarding
 {
     /// <param name="written">Its rules have not been checked yet.</param>
     /// <param name="json">The text from which it was read. Only that tells an omitted method from gate.</param>

@@ -20,7 +20,7 @@ public static class ProblemLimits
         return Shortened(text, LongestText);
     }
 
-    internal static string Shortened(string text, int longest) => text.Length <= longest ? text : Cut(text, longest) + "…";
+    public static string Shortened(string text, int longest) => text.Length <= longest ? text : Cut(text, longest) + "…";
 
     /// <summary>The start of a text, without half a surrogate pair, which has no UTF-8 form.</summary>
     internal static string Cut(string text, int longest)
@@ -30,7 +30,7 @@ public static class ProblemLimits
         return text[..(char.IsHighSurrogate(text[longest - 1]) ? longest - 1 : longest)];
     }
 
-    internal static ValidationProblem Shortened(ValidationProblem problem) =>
+    public static ValidationProblem Shortened(ValidationProblem problem) =>
         problem.Message.Length <= LongestText && problem.Pointer.Length <= LongestText
             ? problem
             : ValidationProblem.Of(Shortened(problem.Pointer), problem.Code, $"{Shortened(problem.Message)}", problem.Severity);

@@ -4,7 +4,7 @@ namespace ClusterPortal.Shared.Topology;
 /// The time limits of a resource's start and stop. Documents hold 20 s for a timeout that was omitted, so that value stands for the
 /// resource's own time: that of its unit, its OCF agent or a guest.
 /// </summary>
-internal static class ResourceTimeouts
+public static class ResourceTimeouts
 {
     public const int OmittedMs = 20_000;
 

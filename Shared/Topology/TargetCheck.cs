@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Ipvs;
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>What a node must show before it gets a group.</summary>
-internal enum TargetScope
+public enum TargetScope
 {
     /// <summary>The service runs without the VIP, and passes the clients' check.</summary>
     Service,
@@ -24,7 +24,7 @@ internal enum TargetScope
 /// same check, because a service may listen on the VIP alone, or admit only clients.
 /// </summary>
 /// <param name="Client">Its port is set, and its address is not.</param>
-internal sealed record TargetCheck(ClientCheck Client, TargetScope Scope)
+public sealed record TargetCheck(ClientCheck Client, TargetScope Scope)
 {
     public string Group => Client.Group.Name;
 

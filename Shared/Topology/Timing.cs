@@ -3,7 +3,7 @@ namespace ClusterPortal.Shared.Topology;
 /// <summary>How often nodes speak and how long silence is borne. All in milliseconds.</summary>
 public sealed record Timing
 {
-    internal const int DefaultHoldMs = 60_000;
+    public const int DefaultHoldMs = 60_000;
 
     /// <value>500 by default. Interval between heartbeats (ha.cf: keepalive; keepalived: advert_int).</value>
     public int KeepaliveMs { get; set; } = 500;

@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.Formats.Common;
 /// <summary>
 /// A line of an imported file, and what the readers say of it. Whatever they say, it ends as exactly one <see cref="ImportLine"/>.
 /// </summary>
-internal sealed class SourceLine
+public sealed class SourceLine
 {
     /// <summary>A line in a loop is read many times.</summary>
     private const int MostMessages = 20;

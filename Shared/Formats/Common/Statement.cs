@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Formats.Common;
 
 /// <summary>A line of a file with braces (keepalived.conf, corosync.conf), and what stands between the braces after it.</summary>
-internal sealed class Statement(SourceLine line, IReadOnlyList<Token> words)
+public sealed class Statement(SourceLine line, IReadOnlyList<Token> words)
 {
     public SourceLine Line { get; } = line;
 

@@ -2,7 +2,7 @@ namespace ClusterPortal.Shared.Formats.Common;
 
 /// <summary>A word of a line.</summary>
 /// <param name="Column">From 1.</param>
-internal readonly record struct Token(string Text, int Column)
+public readonly record struct Token(string Text, int Column)
 {
     /// <summary>Words between white space, up to a comment: a word that begins with #.</summary>
     /// <param name="separators">White space, and in ha.cf the comma.</param>

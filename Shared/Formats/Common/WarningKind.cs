@@ -1,7 +1,7 @@
 namespace ClusterPortal.Shared.Formats.Common;
 
 /// <summary>What a warning means for the imported cluster. It decides where the report lists the warning.</summary>
-internal enum WarningKind
+public enum WarningKind
 {
     /// <summary>The cluster will behave differently.</summary>
     Difference,

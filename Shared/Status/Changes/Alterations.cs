@@ -1,7 +1,7 @@
 namespace ClusterPortal.Shared.Status.Changes;
 
 /// <summary>What a revision alters, by name.</summary>
-internal record Alterations
+public record Alterations
 {
     /// <value>The groups that are added, removed or altered.</value>
     public IReadOnlyList<string> Groups { get; init; } = [];

@@ -1,7 +1,7 @@
 namespace ClusterPortal.Shared.Status.Changes;
 
 /// <summary>The groups that constraints tie to each other, in either direction.</summary>
-internal sealed class GroupTies(ClusterView view)
+public sealed class GroupTies(ClusterView view)
 {
     private readonly ILookup<string, string> _ties = view.Groups
         .SelectMany(group => group.Declared.Constraints.SelectMany(c => new[] { (group.Name, c.Group), (c.Group, group.Name) }))

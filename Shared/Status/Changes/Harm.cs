@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Status.Changes;
 
 /// <summary>The judge of a change: what harm a revision has done, by one view. <see cref="HarmWatch"/> sees whether that lasts.</summary>
-internal sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView view)
+public sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView view)
 {
     private readonly GroupActivity _activity = new(scope, view);
     private readonly HashSet<string> _known = new(before.Known ?? [], StringComparer.Ordinal);

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Status.Changes;
 
 /// <summary>What is expected of a revision, and what was wrong already.</summary>
-internal record HarmBaseline
+public record HarmBaseline
 {
     public required long Revision { get; init; }
 

@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Status.Changes;
 
-internal enum FindingKind
+public enum FindingKind
 {
     /// <summary>Not served yet, but a start, stop or check is under way, which ends within its own timeout.</summary>
     Pending,
@@ -20,7 +20,7 @@ internal enum FindingKind
 }
 
 /// <summary>What a finding costs. A rollout's policy says which losses undo its change.</summary>
-internal enum Loss
+public enum Loss
 {
     /// <summary>Something that the revision declares does not work.</summary>
     Goal,
@@ -32,7 +32,7 @@ internal enum Loss
     Service,
 }
 
-internal sealed record HarmFinding(FindingKind Kind, Sentence Text, Loss Loss = Loss.Goal)
+public sealed record HarmFinding(FindingKind Kind, Sentence Text, Loss Loss = Loss.Goal)
 {
     /// <value>The group is down after a failure of its own.</value>
     public bool FollowsFailure { get; init; }

@@ -4,7 +4,7 @@ namespace ClusterPortal.Shared.Status.Changes;
 /// <param name="Released">The nodes that have been given the revision.</param>
 /// <param name="IsLast">All nodes have been given it. Until then the groups run as the previous revision declares.</param>
 /// <param name="Age">Of the stage. An older failure is one of the previous revision, or has been judged.</param>
-internal sealed record HarmScope(Alterations Altered, IReadOnlySet<string> Released, bool IsLast, TimeSpan Age)
+public sealed record HarmScope(Alterations Altered, IReadOnlySet<string> Released, bool IsLast, TimeSpan Age)
 {
     /// <value>The released nodes have other heartbeat paths than their peers, so they are expected to lose those.</value>
     public bool IsCutOff { get; init; }

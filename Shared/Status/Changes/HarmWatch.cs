@@ -1,7 +1,7 @@
 namespace ClusterPortal.Shared.Status.Changes;
 
 /// <summary>Follows one stage of a rollout: how long harm has lasted, or how long all has been well. It has no clock and no I/O.</summary>
-internal sealed class HarmWatch(AnswerWatch answers)
+public sealed class HarmWatch(AnswerWatch answers)
 {
     private TimeSpan? _suspectedAt;
 

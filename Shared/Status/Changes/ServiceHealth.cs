@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.Status.Changes;
 /// <summary>
 /// Whether a director could serve a virtual service, by its checks. A standby runs them too, so it shows a mistake first.
 /// </summary>
-internal static class ServiceHealth
+public static class ServiceHealth
 {
     /// <summary>All its checks fail while those of another node pass, so its results say nothing about a new service.</summary>
     public static bool ReachesNoServer(NodeReport report, ClusterView view) => report.Checks.Count > 0

@@ -10,7 +10,7 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// The certificates that the checks of real servers, the conditions and the client checks are shown. One problem lasts from two weeks
 /// before a certificate's end until it is replaced, so that its alert does not read as resolved on the day when it expires.
 /// </summary>
-internal static class CertificateRules
+public static class CertificateRules
 {
     public const int WarningDays = 14;
 

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
 /// <summary>A warning about a database's copy has the remedy. The conditions and failures that follow from it would mislead.</summary>
-internal static class CopyRules
+public static class CopyRules
 {
     private static readonly string[] Codes = [NodeWarning.NoCurrentCopy, NodeWarning.CopyNeedsRebuild, NodeWarning.CopyBehind];
 

@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
 /// <summary>A problem as a rule finds it, before <see cref="ProblemList"/> links, dates and orders it.</summary>
-internal sealed record Finding(string Code, ProblemSeverity Severity, SubjectKind Kind, string Subject, Sentence Message, Sentence Remedy)
+public sealed record Finding(string Code, ProblemSeverity Severity, SubjectKind Kind, string Subject, Sentence Message, Sentence Remedy)
 {
     /// <summary>Of a long list in a sentence.</summary>
     private const int MostNamed = 5;

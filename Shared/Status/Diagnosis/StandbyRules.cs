@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Remedies;
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
 /// <summary>Standbys that the coordinator would choose, but at which clients would get no answer.</summary>
-internal static class StandbyRules
+public static class StandbyRules
 {
     /// <summary>A service that has just returned fails its port's test until the owner repeats that.</summary>
     private static readonly TimeSpan Retested = TimeSpan.FromSeconds(10);

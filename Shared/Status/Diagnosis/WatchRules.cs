@@ -9,7 +9,7 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>
 /// The problems of a cluster that other software runs. Nothing depends on the agents yet, so their quorum and their warnings are none.
 /// </summary>
-internal static class WatchRules
+public static class WatchRules
 {
     public const string UnknownState = "state-unknown";
 

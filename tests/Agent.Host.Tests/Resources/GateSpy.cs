@@ -15,6 +15,7 @@ public class GateSpy : DispatchProxy
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
+        ArgumentNullException.ThrowIfNull(targetMethod);
         if (_installed is null && targetMethod.Name == "get_" + nameof(IGate.Supported))
             return false;
         if (args is [GatePlan plan])
