@@ -31,7 +31,7 @@ public sealed class TestMapTests
     [InlineData("Server/AlertsElsewhere.cs", "Server.Tests/CommandTests.cs", "Alerting/")]
     [InlineData("tests/Server.Tests/Real/RealAlertTests.cs", "Real/RealAlertTests.cs", "RealProbeTests")]
     [InlineData("tests/Server.Tests/Real/RealCluster.cs", "Real/RealProbeTests.cs", "Alerting/")]
-    [InlineData("tests/Server.Tests/Upgrade/calls/holds.json", "Upgrade/ReleasedCallTests.cs", "Real/")]
+    [InlineData("tests/Server.Tests/Upgrade/6cad9800/answers.json", "Upgrade/StoredDataTests.cs", "Real/")]
     public async Task A_changed_file_selects_its_own_tests(string changed, string selected, string notSelected)
     {
         var files = await ShellAsync($"tests_of_changes <<<{changed}");

@@ -9,16 +9,6 @@ internal static class ApiPromises
 
     private static readonly string[] Prose = ["description", "summary", "example", "examples"];
 
-    /// <summary>Every release refused a request without these, but up to 0.4.0 the document did not say so.</summary>
-    private static readonly string[] AlwaysRequired =
-    [
-        "Credentials name password", "DemonstrationRequest node verb", "DrillPlan name steps", "DrillStep cuts name seconds",
-        "EnrollRequest node publicKey token", "FallbackServer address port", "GroupConstraint group kind", "ImportFile content name",
-        "ImportVoter address name", "LinkCut from to", "NewEnrollmentToken cluster", "NewToken name role", "NodeAddress address path",
-        "NodeCondition kind", "NodePreference node score", "OperationRequest kind", "PingLoss group node", "RecipientRequest recipient",
-        "SaveUser role", "ScoreRange highest lowest", "SilenceRequest minutes",
-    ];
-
     public static HashSet<string> Of(JsonObject document)
     {
         var lines = Lines(document, "").ToHashSet(StringComparer.Ordinal);
@@ -32,15 +22,6 @@ internal static class ApiPromises
 
         return lines;
     }
-
-    /// <summary>Up to 0.4.0, the document forbade a dry run without If-Match, a partial patch, and a condition's own fields.</summary>
-    public static bool WasTooStrict(string line) =>
-        line.EndsWith("/If-Match/required = true", StringComparison.Ordinal)
-        || (line.Contains("/patch/requestBody/", StringComparison.Ordinal) && line.Contains("/schema/$ref", StringComparison.Ordinal))
-        || line == Schemas + "NodeCondition/additionalProperties = false";
-
-    public static bool WasAlwaysRequired(string line) => AlwaysRequired.Select(entry => entry.Split(' '))
-        .Any(words => words.Skip(1).Any(field => line == $"{Schemas}{words[0]}/required = \"{field}\""));
 
     private static IEnumerable<string> Lines(JsonNode? node, string path) => node switch
     {

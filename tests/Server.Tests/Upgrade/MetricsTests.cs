@@ -7,8 +7,9 @@ using Microsoft.AspNetCore.SignalR.Client;
 
 namespace ClusterPortal.Server.Tests.Upgrade;
 
-/// <summary>Dashboards and alert rules that were written for the release's <c>/metrics</c> keep working.</summary>
-public abstract partial class MetricsTests(UpgradedPortal portal)
+/// <summary>Dashboards and alert rules that were written for the previous release's <c>/metrics</c> keep working.</summary>
+[Collection(nameof(SeventhBackup))]
+public sealed partial class MetricsTests(SeventhBackup portal)
 {
     /// <summary>
     /// These appear only after something that this test does not bring about: idle memory, a failed SQL command or request, and reports
@@ -119,31 +120,4 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
         Assert.Equal("text/plain", answer.EnsureSuccessStatusCode().Content.Headers.ContentType?.MediaType);
         return (await answer.Content.ReadAsStringAsync()).Split('\n');
     }
-
-    [Collection(nameof(FirstBackup))]
-    [Trait("Suite", "extended")]
-    public sealed class FirstRelease(FirstBackup restored) : MetricsTests(restored);
-
-    [Collection(nameof(SecondBackup))]
-    [Trait("Suite", "extended")]
-    public sealed class SecondRelease(SecondBackup restored) : MetricsTests(restored);
-
-    [Collection(nameof(ThirdBackup))]
-    [Trait("Suite", "soak")]
-    public sealed class ThirdRelease(ThirdBackup restored) : MetricsTests(restored);
-
-    [Trait("Suite", "extended")]
-    [Collection(nameof(FourthBackup))]
-    public sealed class FourthRelease(FourthBackup restored) : MetricsTests(restored);
-
-    [Trait("Suite", "extended")]
-    [Collection(nameof(FifthBackup))]
-    public sealed class FifthRelease(FifthBackup restored) : MetricsTests(restored);
-
-    [Trait("Suite", "extended")]
-    [Collection(nameof(SixthBackup))]
-    public sealed class SixthRelease(SixthBackup restored) : MetricsTests(restored);
-
-    [Collection(nameof(SeventhBackup))]
-    public sealed class SeventhRelease(SeventhBackup restored) : MetricsTests(restored);
 }

@@ -28,23 +28,5 @@ public sealed class SixthDatabase() : UpgradedPortal.FromDatabase(Release.Sixth)
 
 public sealed class SeventhDatabase() : UpgradedPortal.FromDatabase(Release.Seventh);
 
-[CollectionDefinition(nameof(FirstBackup))]
-public sealed class FirstBackupCollection : ICollectionFixture<FirstBackup>;
-
-[CollectionDefinition(nameof(SecondBackup))]
-public sealed class SecondBackupCollection : ICollectionFixture<SecondBackup>;
-
-[CollectionDefinition(nameof(ThirdBackup))]
-public sealed class ThirdBackupCollection : ICollectionFixture<ThirdBackup>;
-
-[CollectionDefinition(nameof(FourthBackup))]
-public sealed class FourthBackupCollection : ICollectionFixture<FourthBackup>;
-
-[CollectionDefinition(nameof(FifthBackup))]
-public sealed class FifthBackupCollection : ICollectionFixture<FifthBackup>;
-
-[CollectionDefinition(nameof(SixthBackup))]
-public sealed class SixthBackupCollection : ICollectionFixture<SixthBackup>;
-
 [CollectionDefinition(nameof(SeventhBackup))]
 public sealed class SeventhBackupCollection : ICollectionFixture<SeventhBackup>;

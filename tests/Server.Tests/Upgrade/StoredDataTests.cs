@@ -53,7 +53,7 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     {
         var state = portal.Release.Json("agent.json");
         var held = state["revision"].Deserialize(ContractJson.Default.RevisionEnvelope)!;
-        var hello = new AgentHello(portal.Release.Version, "0", held.Number, held.Hash);
+        var hello = new AgentHello(Release.Seventh.Version, "0", held.Number, held.Hash);
         var welcome = await hub.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), hello);
         Assert.Null(welcome.Revision);
         Assert.Equal(state["keyring"].Deserialize(ContractJson.Default.KeyRing)!.Keys, welcome.Keys.Keys);

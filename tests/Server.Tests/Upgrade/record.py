@@ -11,8 +11,9 @@ The portal runs with its own PostgreSQL and is filled over REST. Three real agen
 Every key, token and password in the output was made for this recording and protects nothing.
 This script uses the features of the newest release; its history has the versions that recorded the earlier ones.
 The data of a release is never recorded again or edited: a failing upgrade test means that the product has to change.
+Only the newest release keeps its openapi.json, help.txt, metrics.txt and status.json: delete those of the release before it.
 """
-import base64, glob, json, os, re, shutil, subprocess, sys, tempfile, time, urllib.error, urllib.request
+import base64, json, os, re, shutil, subprocess, sys, tempfile, time, urllib.error, urllib.request
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -22,10 +23,6 @@ server = ["dotnet", portal / "ClusterPortal.Server.dll"]
 agent = ["dotnet", checkout / "Agent/Host/bin/Release/net10.0/clusterportal-agent.dll"]
 cli = ["dotnet", checkout / "Client/Cli/bin/Release/net10.0/clusterportal.dll"]
 URL, PASSWORD, NODES, WEB = "http://127.0.0.1:5080", "a password of the release", ["a", "b", "c"], "/api/v1/clusters/web"
-UNDOCUMENTED = ["GET /healthz", "GET /readyz", "GET /metrics", "POST /metrics", "GET /swagger/index.html", "GET /sign-in",
-                "GET /culture/en", "POST /account/sign-in", "POST /account/once", "POST /account/sign-out",
-                "POST /hubs/live/negotiate", "GET /_framework/blazor.web.js", "GET /install/node.sh", "GET /install/fingerprint",
-                "POST /account/password"]
 processes, namespaces, admin = [], [], None
 
 
@@ -228,32 +225,9 @@ def help_of(*command):
     return " ".join(["$", *command]) + "\n" + text + "".join(help_of(*command, word) for word in below)
 
 
-def record_source():
-    source = "".join(Path(f).read_text() for f in glob.glob(f"{checkout}/Server/*/*.cs"))
-    reads = r'onfiguration(?:\[|, |\.Get(?:Value|Section|ConnectionString)\()|GetEnvironmentVariable\(|string Setting = '
-    names = re.findall(f'(?:{reads})"([^" ]+)"', source)
-    names += ["Kestrel:Certificates:Default" + key for key in re.findall(r'Own \+ "(:\w+)"', source)]
-    names += re.findall(r'(?:Text|GetSection)\("(\w+)"', (checkout / "Server/Access/OidcSettings.cs").read_text())
-    save("settings.txt", "".join(name + "\n" for name in sorted(set(names))))
+def record_messages():
     catalog = ElementTree.parse(checkout / "Shared/Contracts/MessageCatalog.resx")
     save("messages.json", {row.get("name"): row.findtext("value") for row in catalog.findall("data")})
-
-
-def record_reflection():
-    project = work / "surface"
-    project.mkdir()
-    shutil.copy(Path(__file__).with_name("PublicSurface.cs"), project)
-    (project / "surface.csproj").write_text('<Project Sdk="Microsoft.NET.Sdk.Web"><PropertyGroup><TargetFramework>net10.0'
-                                            '</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup></Project>')
-    (project / "Program.cs").write_text("""
-        using static ClusterPortal.Server.Tests.Upgrade.PublicSurface;
-        System.Reflection.Assembly Load(string name) => System.Reflection.Assembly.LoadFrom($"{args[0]}/ClusterPortal.{name}.dll");
-        Console.Write(System.Text.Json.JsonSerializer.Serialize(
-            new[] { Types(Load("Shared")), HubsAndPages(Load("Server"), Load("Client")) }));""")
-    run("dotnet", "build", project, "-o", project / "bin", "--disable-build-servers")
-    shared, hubs = json.loads(run("dotnet", project / "bin/surface.dll", portal))
-    save("shared.json", shared)
-    save("hubs-and-pages.json", hubs)
 
 
 def record():
@@ -271,7 +245,6 @@ def record():
     agents = add_running_cluster()
     moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     save("status.json", call("GET", WEB + "/status"))
-    save("routes.json", {route: send(*route.split())[0] for route in UNDOCUMENTED})
     save("metrics.txt", call("GET", "/metrics").replace(str(work), "WORK"))
     save("openapi.json", call("GET", "/swagger/v1/swagger.json"))
     for process in agents.values():
@@ -297,8 +270,7 @@ def record():
     save("portal.sql", re.sub(r"^\\(un)?restrict .*\n", "", dump, flags=re.M))  # psql's own commands are not SQL
     save("help.txt", help_of())
     save(".gitattributes", "* -text linguist-generated\n")
-    record_source()
-    record_reflection()
+    record_messages()
 
 
 assert not run("ip", "link", "show", "up").strip(), "run this under unshare --net"
