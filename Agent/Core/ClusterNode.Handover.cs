@@ -9,6 +9,9 @@ public sealed partial class ClusterNode
     private Instant _longLeaseUntil = Instant.Past;
     private TimeSpan _inheritedWatchdog;
 
+    /// <summary>The lease of the previous process has not lapsed since this one took over.</summary>
+    private bool _continuesLease;
+
     /// <summary>After <see cref="RestartPlanned"/>: the lease outlasts the handover, or no such lease was granted in time.</summary>
     public bool ReadyForRestart(Instant now) => LeaseEnd > now + (LeaseMath.ForRestart * 3 / 4) || now >= _longLeaseUntil;
 
@@ -78,6 +81,7 @@ public sealed partial class ClusterNode
             SetPingScore(ping);
         (LeaseEnd, _inheritedWatchdog) = (handover.LeaseEnd, handover.Watchdog);
         _hadLease = LeaseEnd > Instant.Past; // if it has ended meanwhile, the first step stops everything
+        _continuesLease = LeaseEnd > _step.Now;
         if (handover.LongestLeaseEnd > _step.Now)
             _views.ResumeAbove(handover.HighestTerm);
         // The pause of a timely handover does not count against the peers.

@@ -13,6 +13,12 @@ public sealed partial class ClusterNode
     /// <summary>A node that renews its own lease does so before the end, because the VIP filter cannot renew one that is over.</summary>
     private Instant LeaseDue => RenewsItself ? LeaseEnd - _cluster.HalfKeepalive : LeaseEnd;
 
+    /// <summary>
+    /// A node votes once it has accepted a view. After a planned restart it goes on voting for its own lease, because the next view takes a
+    /// deadtime if the coordinator has just died. That vote excludes nothing: no view that takes over from this node includes it.
+    /// </summary>
+    private bool VotesForItself => !_views.Accepted.Id.IsNone || (_continuesLease && _quorum.Exclusive);
+
     private void EndLeaseWhenDue()
     {
         if (_hadLease && LeaseDue <= _step.Now)
@@ -48,6 +54,7 @@ public sealed partial class ClusterNode
         }
 
         _hadLease = false;
+        _continuesLease = false;
         _groups.Control.StopAll(reason);
     }
 
@@ -60,7 +67,7 @@ public sealed partial class ClusterNode
 
     private void RenewLease()
     {
-        var end = _grants.LeaseEnd(!_views.Accepted.Id.IsNone);
+        var end = _grants.LeaseEnd(VotesForItself);
         if (end > _step.Now)
             _inheritedWatchdog = TimeSpan.Zero;
         var advanced = end > LeaseEnd;

@@ -20,6 +20,7 @@ public sealed class LeaseWitness(AgentProcess process)
     private readonly Heartbeat?[] _heard = new Heartbeat?[Roster.Capacity];
     private readonly int _self = process.Core.Roster.IndexOf(process.Machine.Name);
     private Instant _until = Instant.Past;
+    private LeaseWitness? _previous;
     private ulong _releasedUpTo;
     private NodeSet _reachPing;
 
@@ -57,26 +58,18 @@ public sealed class LeaseWitness(AgentProcess process)
                 due[node] = Instant.Max(due[node], until);
         }
 
-        return WithQuorum(due);
+        return Instant.Max(WithQuorum(due), _previous?.DueUntil(before) ?? Instant.Past);
     }
 
-    /// <summary>Promises are given to a node, not to a process.</summary>
+    /// <summary>
+    /// A planned restart hands over a finished lease. Single promises to two processes never add up to a quorum, for <see cref="Until"/> and
+    /// <see cref="DueUntil"/> alike; otherwise more could be due than is allowed.
+    /// </summary>
     public void Inherit(LeaseWitness old)
     {
         old.Reckon();
         (_until, _pingSince) = (old._until, old._pingSince);
-        var names = old._process.Core.Roster;
-        for (var node = 0; node < names.Count; node++)
-        {
-            if (_process.Core.Roster.IndexOf(names[node]) is >= 0 and var mine)
-                _dueBefore[mine] = old._dueBefore[node];
-        }
-
-        foreach (var (known, node, until) in old._due)
-        {
-            if (_process.Core.Roster.IndexOf(names[node]) is >= 0 and var mine)
-                _due.Enqueue((known, mine, until));
-        }
+        _previous = old;
     }
 
     public void Sent(Heartbeat packet)
@@ -95,7 +88,8 @@ public sealed class LeaseWitness(AgentProcess process)
         _sent[packet.Sequence % SentKept] = (packet.Sequence, now + allowed, now + (packet.Lease < deadtime ? packet.Lease : deadtime));
         // A node hears itself.
         _promisedUntil[_self] = now + allowed;
-        if (!packet.Accepted.Id.IsNone) // who has accepted no view supports nobody, nor itself
+        // A node without a view supports nobody, and itself only after a planned restart.
+        if (!packet.Accepted.Id.IsNone || _previous is not null)
             Due(_self, now + deadtime);
     }
 
@@ -105,6 +99,7 @@ public sealed class LeaseWitness(AgentProcess process)
         _releasedUpTo = sequence;
         _until = Instant.Min(_until, now);
         _due.Clear();
+        _previous = null;
         Array.Fill(_promisedUntil, Instant.Past);
         Array.Fill(_dueBefore, Instant.Past);
     }

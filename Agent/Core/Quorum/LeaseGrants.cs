@@ -225,14 +225,14 @@ internal sealed class LeaseGrants
     }
 
     /// <summary>The end of the lease: that which the latest packet granted by a quorum requested.</summary>
-    public Instant LeaseEnd(bool accepted) => Lease(accepted, inView: false, ViewId.None);
+    public Instant LeaseEnd(bool ownVote) => Lease(ownVote, inView: false, ViewId.None);
 
     /// <summary>The same from grants given in one view, which a start needs.</summary>
-    public Instant LeaseEndIn(ViewId view) => Lease(accepted: true, inView: true, view);
+    public Instant LeaseEndIn(ViewId view) => Lease(ownVote: true, inView: true, view);
 
-    private Instant Lease(bool accepted, bool inView, ViewId view)
+    private Instant Lease(bool ownVote, bool inView, ViewId view)
     {
-        var granters = accepted ? NodeSet.Of(_cluster.Self) : NodeSet.None;
+        var granters = ownVote ? NodeSet.Of(_cluster.Self) : NodeSet.None;
         _ends[_cluster.Self] = _peers.Sent.LeaseEnd(_peers.Sent.Next - 1); // a node grants its own packets
         foreach (var other in _cluster.Known.Without(_cluster.Self))
         {
