@@ -104,8 +104,14 @@ public sealed partial class Access
     {
         var password = _password.Length == 0 ? null : _password;
         var answer = await Portal.SaveUser(_userName.Trim(), GrantOf(_userRole, _userClusters), password, etag: null);
-        if (answer.Ok) // no clusters means all, so the role must not outlast them
-            (_userName, _password, _userClusters, _userRole) = ("", "", "", Roles.Viewer);
+        if (answer.Ok)
+        {
+            _userName = "";
+            _password = "";
+            _userClusters = "";
+            _userRole = Roles.Viewer; // no clusters means all, so the role must not outlast them
+        }
+
         _userError = answer.Error;
         return UnlessAtField(_userError);
     });

@@ -155,7 +155,9 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
         var isStored = await session.Store(writes.TakeWhile(_ => generation == _generation));
         if (isStored && generation == _generation)
             await ChangeSetting(copies.Nodes);
-        if (isStored && generation == _generation && Phase == CopyPhase.Primary && !IsStray && reading is not null)
+        var isRightfulPrimary = Phase == CopyPhase.Primary && !IsStray;
+        var isStillCurrent = isStored && generation == _generation;
+        if (isRightfulPrimary && isStillCurrent && reading is not null)
             await Commits.Settle(copies, reading);
         Publish();
         if (before != (IsLate, Hold.Reason is null, Reading?.WriteObstacle))
