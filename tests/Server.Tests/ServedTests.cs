@@ -221,7 +221,7 @@ public sealed class ServedTests
     }
 
     [Fact]
-    public void A_client_check_is_absent_unless_set_keeps_its_secrets_and_waits_for_older_agents()
+    public void A_client_check_is_absent_unless_set_and_keeps_its_secrets()
     {
         Assert.DoesNotContain("clientCheck", CanonicalJson.Write(Plain), StringComparison.Ordinal);
         var check = new HealthCheck { Port = 21, Password = "hunter2-hunter2" };
@@ -229,11 +229,6 @@ public sealed class ServedTests
             Assert.EndsWith("/clientCheck/password", Assert.Single(SecretPlaces.In(topology)).Place, StringComparison.Ordinal));
         var report = Healthy.Nodes[0].Report! with { Observations = [Lost with { Detail = "bad hunter2-hunter2" }] };
         Assert.DoesNotContain("hunter2", Redactor.Of(OfGroup(check)).Clean(report).Observations![0].Detail, StringComparison.Ordinal);
-
-        var mixed = Plain.Nodes.Aggregate(Healthy, (status, node) =>
-            status.With(node.Name, r => r with { MaxGroups = 255, Observations = node.Name == "web1" ? null : [] }));
-        Assert.EndsWith("Upgrade web1 first.", OlderAgents.Refusal(Plain, OfGroup(check), mixed)?.Message, StringComparison.Ordinal);
-        Assert.Null(OlderAgents.Refusal(Plain, OfGroup(check), mixed.With("web1", r => r with { Observations = [] })));
     }
 
     private static VipObservation Echo(ObservationState state) => new("vip", ClientTest.Echo, state)

@@ -27,7 +27,7 @@ internal sealed record FailoverHistory(IReadOnlyList<FailoverStory> Moves, IRead
         var document = JsonSerializer.SerializeToNode(Moves, ContractJson.Default.IReadOnlyListFailoverStory)!;
         printer.Print(document, () => FailoverView.Lines(Moves));
         if (Missing.Count > 0)
-            Terminal.Note($"The list may be incomplete. Not answering, or older than 0.7.0: {string.Join(", ", Missing)}.");
+            Terminal.Note($"The list may be incomplete. Not answering: {string.Join(", ", Missing)}.");
     }
 
     /// <summary>The line that ends <c>status</c>; empty if no group has moved.</summary>

@@ -6,7 +6,7 @@ namespace ClusterPortal.Agent.Operations.Actions;
 /// <summary>The last line of run-check and self-test. Both succeed although a real server fails, and scripts rely on that.</summary>
 internal static class FailedServers
 {
-    /// <summary>Null: no server has failed, or the agents are older than 0.7.0 and do not say.</summary>
+    /// <summary>Null: no server has failed.</summary>
     public static Sentence? Tell(string kind, IReadOnlyList<(string Node, CommandResult Answer)> answers)
     {
         var failures = answers.SelectMany(one => one.Answer.FailedServers ?? [], (one, server) => (one.Node, Server: server)).ToList();

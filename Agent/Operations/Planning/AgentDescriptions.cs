@@ -8,7 +8,7 @@ internal static class AgentDescriptions
     private const int MostNodes = 16;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <summary>The answers by node. A node that is not connected, is slow or runs an older agent gives none.</summary>
+    /// <summary>The answers by node. A node that is slow or not connected gives none.</summary>
     public static async Task<IReadOnlyList<(string Node, AgentDescription Description)>> AskAsync(
         INodeChannel channel, string agent, IEnumerable<string> nodes, CancellationToken cancellationToken)
     {

@@ -31,7 +31,7 @@ internal sealed class AgentReview(INodeChannel channel)
         var described = agents.Zip(answers).SelectMany(pair => pair.First.Select(use => (Use: use, Answers: pair.Second))).ToList();
         var hosts = new DraftFindings(topology, await checking);
         var withoutAgent = hosts.WithoutAgent();
-        // An agent of 0.2.0 checks no draft, but says whether it has an OCF agent.
+        // A node that has not finished its check of the draft may still have said that it lacks an OCF agent.
         List<(Use Use, string Node)> absent = [.. described
             .SelectMany(one => one.Answers.Where(a => !a.Description.Installed && one.Use.RunsOn(a.Node)).Select(a => (one.Use, a.Node)))
             .Union(all.SelectMany(use => withoutAgent[use.Pointer].Select(node => (use, node))))];
@@ -69,7 +69,7 @@ internal sealed class AgentReview(INodeChannel channel)
             { Draft: not null } => NodeTrouble.Incomplete,
             _ when !channel.Reaches(node) => NodeTrouble.Away,
             null => NodeTrouble.TimedOut,
-            _ => NodeTrouble.OlderAgent,
+            _ => NodeTrouble.Refused,
         })
         { Pinged = result?.Draft?.Pinged == true, Conditions = result?.Draft?.Conditions ?? [] };
     }

@@ -14,8 +14,6 @@ internal sealed class ConnectionQuery(ClusterStatus status, INodeChannel channel
     /// <summary>An agent stops reading after 10 s.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    private static readonly Version FirstRelease = new(0, 6);
-
     private readonly ClusterView _view = ClusterView.Of(status);
 
     public async Task<Answer<ConnectionList>> ReadAsync(string name, ConnectionFilter filter, CancellationToken cancellationToken)
@@ -95,12 +93,6 @@ internal sealed class ConnectionQuery(ClusterStatus status, INodeChannel channel
 
     private async Task<Answer<ConnectionList>> AskAsync(string node, AgentCommand command, CancellationToken cancellationToken)
     {
-        if (Version.TryParse(_view.ReportOf(node)?.AgentVersion, out var version) && version < FirstRelease)
-        {
-            return Answers.Not<ConnectionList>(Codes.Conflict,
-                $"The agent of {node} is older than 0.6.0 and cannot list connections. Upgrade it, or run \"ipvsadm -Lnc\" there.");
-        }
-
         var result = await channel.AskAsync(node, command, Patience, cancellationToken);
         if (result is null)
             return Answers.Not<ConnectionList>(Codes.Unreachable, $"The agent of {node} did not answer. Run \"ipvsadm -Lnc\" there.");

@@ -17,7 +17,7 @@ internal sealed class MemberAccess(ClusterStatus status, ClusterTopology topolog
         Task.FromResult(
             new Situation(status.WithoutWatch(), topology, new Dictionary<long, ClusterTopology>(), _ => status.Cluster.Revision));
 
-    /// <summary>An absent node is not taken for an older agent: clusters without a portal began with 0.4.0.</summary>
+    /// <summary>The guards judge only by the nodes that report.</summary>
     public Task<PortalError?> RefusalAsync(ClusterTopology draft, CancellationToken cancellationToken) =>
         Task.FromResult(ChangeGuards.Refusal(topology, draft, status with { Nodes = [.. status.Nodes.Where(n => n.Report is not null)] }));
 

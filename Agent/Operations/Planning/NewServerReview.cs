@@ -14,10 +14,7 @@ internal sealed class NewServerReview(INodeChannel channel, ClusterView view)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    /// <returns>
-    /// A failure is harm only if another server passes. Otherwise the network may not carry the test, or the agent is one before 0.5.0,
-    /// which tests the whole service.
-    /// </returns>
+    /// <returns>A failure is harm only if another server passes. Otherwise the network may not carry the test.</returns>
     public async Task<IReadOnlyList<(bool IsHarm, Sentence Text)>> FailuresAsync(
         IEnumerable<NewServer> servers, CancellationToken cancellationToken)
     {

@@ -76,8 +76,7 @@ internal sealed class TargetReview(INodeChannel channel, ClusterView view)
     private async Task<DraftFinding?> FaultAsync(
         Impact move, HealthCheck check, (string Owner, string Target) at, CancellationToken cancellationToken)
     {
-        // An agent before 0.4.0 ignores the check, which would read as a pass.
-        var able = view.Reports.Where(report => report.Observations is not null).Select(report => report.Node).Where(channel.Reaches)
+        var able = view.Reports.Select(report => report.Node).Where(channel.Reaches)
             .OrderBy(node => node == move.From || node == move.To).ToList();
         return await TryAsync(move.To, at.Target, FirstTimeoutMs) is [_] && await TryAsync(move.From, at.Owner, FirstTimeoutMs) is []
             && await TryAsync(move.To, at.Target, LastTimeoutMs) is [var fault] ? fault : null;

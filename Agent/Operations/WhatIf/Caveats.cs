@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -128,20 +127,9 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
     {
         var version = view.ReportOf(owner)?.AgentVersion.Split('.');
         var isManaged = after.Unmanaged != true && !delta.After.Nodes.Any(node => node.Name == owner && node.Maintenance);
-        if (version is ["0", [< '8'], ..] && isManaged && Planner.EditsVipsInPlace(before, after))
+        if (version is ["0", "7", ..] && isManaged && Planner.EditsVipsInPlace(before, after))
             return $"{owner} runs an agent older than 0.8.0, which restarts all of {after.Name} for this change. Upgrade it first.";
-        if (version is not ["0", "1" or "2", ..])
-            return null;
-        if (GroupHash.Kept(before.Resources, after.Resources) > 0)
-        {
-            return after.Resources.Count == before.Resources.Count ? null
-                : (Sentence)$"{owner} runs an agent older than 0.3.0, which stops all of {after.Name} if a new resource fails to start.";
-        }
-
-        return !isManaged
-            ? (Sentence)($"{owner} runs an agent older than 0.3.0, which stops the changed resources of {after.Name} at once. "
-                + $"Nothing starts them until the cluster manages the group again.")
-            : null;
+        return null;
     }
 
     private static string Text(NodeCondition condition) => JsonSerializer.Serialize(condition, ContractJson.Default.NodeCondition);

@@ -18,7 +18,7 @@ internal enum NodeTrouble
 {
     Away,
     TimedOut,
-    OlderAgent,
+    Refused,
     Incomplete,
 }
 
@@ -67,7 +67,7 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
         {
             NodeTrouble.Away => Sentence.Text($"The change was not checked on {same.Nodes}: no agent is connected."),
             NodeTrouble.TimedOut => Sentence.Text($"The change was not checked on {same.Nodes}: no answer in time."),
-            NodeTrouble.OlderAgent => Sentence.Text($"The change was not checked on {same.Nodes}: the agent is older than 0.3.0."),
+            NodeTrouble.Refused => Sentence.Text($"The change was not checked on {same.Nodes}: the agent could not run the check."),
             _ => Sentence.Text($"The change was checked only in part on {same.Nodes}: the check reached its limit of time or size."),
         });
 

@@ -45,9 +45,6 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
 
     private static Command WithoutCluster(Command command, Action<ParseResult, Printer> run)
     {
-        var released = Flags.NewStateDirectory(); // The agent has accepted it here, and scripts add it to every call.
-        released.Hidden = true;
-        command.Add(released);
         command.SetAction(parsed => run(parsed, new(parsed.GetRequiredValue(Flags.Output))));
         return command;
     }

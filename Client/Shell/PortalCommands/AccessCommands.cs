@@ -152,7 +152,7 @@ internal static class AccessCommands
     {
         var terms = new JsonObject { ["cluster"] = cluster, ["node"] = node };
         var machines = session.Args.GetValue(Machines);
-        if (node is null || machines is not null) // older portals refuse the field
+        if (node is null || machines is not null) // a command that omits the field may also install the agent
             terms["machines"] = machines ?? usualMachines;
         return terms;
     }
@@ -195,7 +195,7 @@ internal static class AccessCommands
 
     private static string ContentOf(JsonNode created, string member)
     {
-        var content = member == "command" ? created["script"] ?? created[member] : created[member]; // older portals have no script
+        var content = created[member == "command" ? "script" : member];
         return (string?)content ?? throw new JsonException($"It has no {member}.");
     }
 

@@ -21,14 +21,14 @@ internal static class ActionForecast
     {
         var request = body.DeepClone();
         request["kind"] = kind;
-        return RunAsync(session, () => PlanAsync(session, cluster, "/actions/plan", request, since: "0.3.0"),
+        return RunAsync(session, () => PlanAsync(session, cluster, "/actions/plan", request),
             query => new(HttpMethod.Post, $"{cluster}/actions/{kind}{query}") { Json = body },
             shown => session.Approval.ObtainAsync(shown, impact => IsNamed(kind, body, impact), mayAsk: kind != OperationKind.Cleanup));
     }
 
     /// <inheritdoc cref="StartAsync"/>
     public static Task<JsonNode?> CancelAsync(Session session, string cluster, Guid operation) =>
-        RunAsync(session, () => PlanAsync(session, cluster, $"/operations/{operation}/cancel/plan", request: null, since: "0.4.0"),
+        RunAsync(session, () => PlanAsync(session, cluster, $"/operations/{operation}/cancel/plan", request: null),
             query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), shown =>
             {
                 // It only warns: during a question or a pause, the rollout would go on to the owners.
@@ -80,24 +80,15 @@ internal static class ActionForecast
         _ => false,
     };
 
-    /// <summary>By a route of its own, because an older portal ignores dryRun and would carry the action out.</summary>
     /// <returns>Null: there is no plan, and the command needs none.</returns>
-    /// <param name="since">The first release with that route.</param>
-    private static async Task<ShownPlan?> PlanAsync(Session session, string cluster, string route, JsonNode? request, string since)
+    private static async Task<ShownPlan?> PlanAsync(Session session, string cluster, string route, JsonNode? request)
     {
-        var needsPlan = session.Args.GetValue(Flags.DryRun) ? "--dry-run" : session.Approval.IsStrict ? "--allow" : null;
+        var needsPlan = session.Args.GetValue(Flags.DryRun) || session.Approval.IsStrict;
         try
         {
             return ShownPlan.Of(await session.Portal.PostAsync(cluster + route, request)).WithObstacles();
         }
-        catch (CliException e) when (e.Code == ExitCode.NotFound)
-        {
-            await session.Portal.GetAsync(cluster); // fails if it is the cluster that is missing
-            if (needsPlan is not null)
-                throw ShownPlan.TooOld(needsPlan, since);
-            Terminal.Note("warning: This portal is too old to predict what the action interrupts.");
-        }
-        catch (CliException e) when (e.Status == InternalError && needsPlan is null)
+        catch (CliException e) when (e.Status == InternalError && !needsPlan)
         {
             Terminal.Note($"warning: The portal cannot predict what this interrupts. {e.Message}");
         }

@@ -37,21 +37,18 @@ internal static class AvailabilityCommand
             var reader = new IncidentReader(session.Portal, cluster, most, period);
             List<Incident> incidents = [];
             if (session.Printer.IsTable)
-                incidents = await reader.ReadAsync([Escaped(group), Escaped(service)], answer);
+                incidents = await reader.ReadAsync([Escaped(group), Escaped(service)]);
             session.Printer.Print(answer, () => Lines(CliJson.Read<ClusterAvailability>(answer), incidents));
 
             string Escaped(Option<string> option) => Uri.EscapeDataString(session.Args.GetValue(option) ?? "");
         });
     }
 
-    /// <summary>An older portal ignores the period, and its 30 days must not pass for the month.</summary>
+    /// <summary>The portal shifts a period into the time that it keeps, and that must not pass for the month.</summary>
     private static void CheckPeriod(ClusterAvailability history, TimeRange month)
     {
         if (history.From < month.From || history.To > month.To)
-        {
-            throw new CliException(ExitCode.Failed,
-                "The portal has no record of that month. It keeps three years, or 30 days before 0.7.0.");
-        }
+            throw new CliException(ExitCode.Failed, "The portal has no record of that month. It keeps three years.");
     }
 
     private static IEnumerable<string> Lines(ClusterAvailability history, List<Incident> outages)

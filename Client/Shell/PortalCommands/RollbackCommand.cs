@@ -8,8 +8,6 @@ namespace ClusterPortal.Client.Shell.PortalCommands;
 
 internal static class RollbackCommand
 {
-    private const int PreconditionRequired = 428;
-
     public static async Task RunAsync(Session session, long? revision)
     {
         var path = await session.ClusterAsync();
@@ -56,24 +54,15 @@ internal static class RollbackCommand
         await service.ConfirmAsync(forecast?.Plan, (long?)saved.Json["number"] ?? 0);
     }
 
-    /// <summary>Sent without If-Match, so that a portal before 0.3.0, which ignores dryRun, refuses it and does not roll back.</summary>
     /// <returns>Null: there is no plan, and the command needs none.</returns>
     private static async Task<ShownPlan?> PlanAsync(Session session, string route)
     {
-        var needsPlan = session.Args.GetValue(Flags.DryRun) ? "--dry-run"
-            : session.Args.GetValue(Flags.Trial) ? "--trial"
-            : session.Approval.IsStrict ? "--allow" : null;
+        var needsPlan = session.Args.GetValue(Flags.DryRun) || session.Args.GetValue(Flags.Trial) || session.Approval.IsStrict;
         try
         {
             return ShownPlan.Of(await session.Portal.PostAsync(route + "?dryRun=true", body: null));
         }
-        catch (CliException e) when (e.Status == PreconditionRequired)
-        {
-            if (needsPlan is not null)
-                throw ShownPlan.TooOld(needsPlan);
-            Terminal.Note("warning: This portal is too old to predict what a rollback interrupts, or to store its reason.");
-        }
-        catch (CliException e) when (e.Code == ExitCode.Failed && needsPlan is null)
+        catch (CliException e) when (e.Code == ExitCode.Failed && !needsPlan)
         {
             Terminal.Note($"warning: The portal cannot predict what this interrupts. {e.Message}");
         }

@@ -75,7 +75,6 @@ internal static class StatusCommand
         var answer = await session.Portal.SendAsync(new(HttpMethod.Get, Session.PathOf(cluster) + "/status"));
         var view = ViewOf(session, answer);
         answer.Json["verdict"] = CliJson.Write(view.Verdict);
-        answer.Json["problems"] ??= new JsonArray([.. view.Problems.Select(CliJson.Write)]); // a portal before 0.3.0 sends none
         return new Screen(answer.Json, [.. view.Lines()], [(cluster, view.Verdict)]);
     }
 

@@ -64,7 +64,7 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
 
     /// <summary>Returns if the command may go on.</summary>
     /// <param name="isNamed">The impacts that the command itself asks for, such as the move of a group.</param>
-    /// <param name="mayAsk">False: 0.3.0 ran this command without a question.</param>
+    /// <param name="mayAsk">False: the command only pauses, so that a script on a terminal goes on.</param>
     public async Task ObtainAsync(ShownPlan forecast, Func<Impact, bool>? isNamed = null, bool mayAsk = true)
     {
         Enforce(forecast);
@@ -72,15 +72,14 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
         PrintImpacts(forecast);
         var unnamed = forecast.Plan.Impacts.Concat(forecast.Plan.LatentImpacts).Where(impact => isNamed?.Invoke(impact) != true).ToList();
         var isSurprising = forecast.Objections.Count + forecast.Plan.Caveats.Count > 0
-            || unnamed.Except(forecast.Plan.LatentImpacts).Any(impact => impact.Effect != ImpactEffect.Reset)
-            || (!forecast.HasImpacts && forecast.Plan.Moves.Any(move => move.From is not null));
+            || unnamed.Except(forecast.Plan.LatentImpacts).Any(impact => impact.Effect != ImpactEffect.Reset);
         if (IsReview || (isSurprising && mayAsk))
             await AskAsync();
         else if (isSurprising || unnamed.Count > 0)
             await PauseAsync();
     }
 
-    /// <summary>After a warning that an earlier release did not give. A question would stop a script that runs on a terminal.</summary>
+    /// <summary>Gives time to cancel after a warning. A question would stop a script that runs on a terminal.</summary>
     public async Task PauseAsync()
     {
         if (!Asks)
@@ -118,8 +117,6 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
             throw Refusal("Nothing was changed, because the node could not be switched off.", [.. forecast.Objections]);
         if (!IsStrict)
             return;
-        if (!forecast.HasImpacts)
-            throw ShownPlan.TooOld("--allow");
         string[] reasons =
             [.. forecast.Objections, .. PlanView.Messages(Allowance.Exceeding(allow!, forecast.Plan.Impacts)), .. forecast.Plan.Caveats];
         if (reasons.Length == 0)

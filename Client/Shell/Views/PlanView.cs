@@ -10,7 +10,7 @@ internal static class PlanView
     /// <summary>What clients would notice comes first.</summary>
     public static IEnumerable<string> Lines(ShownPlan forecast, bool withStanding) =>
     [
-        .. Impacts(forecast).DefaultIfEmpty(forecast.HasImpacts ? "Nothing stops, restarts or moves." : "No group stops or moves."),
+        .. Impacts(forecast).DefaultIfEmpty("Nothing stops, restarts or moves."),
         .. Messages(forecast.Plan.LatentImpacts),
         .. forecast.Plan.Refusal is { } refusal ? ["The portal would refuse this now: " + refusal] : Array.Empty<string>(),
         .. forecast.Objections,
@@ -18,8 +18,7 @@ internal static class PlanView
     ];
 
     public static IEnumerable<string> Impacts(ShownPlan forecast) =>
-        forecast.HasImpacts ? Messages(forecast.Plan.Impacts, withGroups: forecast.IsOnNode).Concat(forecast.Plan.Caveats)
-        : forecast.Plan.Moves.Where(move => move.From is not null).Select(Move);
+        Messages(forecast.Plan.Impacts, withGroups: forecast.IsOnNode).Concat(forecast.Plan.Caveats);
 
     public static IEnumerable<string> Messages(IReadOnlyList<Impact> impacts, bool withGroups = false) => impacts.Take(MostImpacts + 1)
         .Select((impact, i) => i == MostImpacts ? $"{impacts.Count - i} more are affected; a plan in JSON lists all."

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Views;
@@ -8,22 +7,13 @@ namespace ClusterPortal.Client.Shell.Views;
 /// <summary>The plan of a change or an action, as a command line has it.</summary>
 internal sealed record ShownPlan(JsonNode Json, TopologyPlan Plan)
 {
-    /// <value>False for a portal before 0.3.0, whose plan says only which groups move.</value>
-    public bool HasImpacts => Json["impacts"] is not null;
-
     /// <value>The lines of a reason to ask other than impacts, such as changes by others that would be undone.</value>
     public IReadOnlyList<string> Objections { get; init; } = [];
 
     /// <value>Its lines begin as the agent's always have: an impact with its group, and a difference with a word.</value>
     public bool IsOnNode { get; private init; }
 
-    public static ShownPlan Of(JsonNode json)
-    {
-        // The generated reader leaves an absent list null.
-        var plan = json.Deserialize(ContractJson.Default.TopologyPlan)!;
-        plan = json["latentImpacts"] is null ? plan with { LatentImpacts = [] } : plan;
-        return new(json, json["impacts"] is null ? plan with { Impacts = [], Caveats = [] } : plan);
-    }
+    public static ShownPlan Of(JsonNode json) => new(json, json.Deserialize(ContractJson.Default.TopologyPlan)!);
 
     public static ShownPlan OnNode(TopologyPlan plan) =>
         new(JsonSerializer.SerializeToNode(plan, ContractJson.Default.TopologyPlan)!, plan) { IsOnNode = true };
@@ -38,7 +28,4 @@ internal sealed record ShownPlan(JsonNode Json, TopologyPlan Plan)
             Objections = [.. obstacles[true].Select(problem => problem.Message)],
         };
     }
-
-    public static CliException TooOld(string option, string version = "0.3.0") =>
-        new(ExitCode.Failed, $"Nothing was changed: {option} needs a portal of version {version} or later. Upgrade it, or omit the option.");
 }

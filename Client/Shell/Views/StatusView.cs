@@ -185,7 +185,7 @@ internal sealed partial class StatusView
         var message = problem.Data.TryGetValue("warning", out var warning)
             ? $"{problem.Subject}: {Wording.Warning(warning)}"
             : problem.Message;
-        // Only the portal remembers a start time. An older one sends none, and a guess would change with every call.
+        // Only the portal remembers a start time. A guess would change with every call.
         var since = _status.Problems?.Any(p => p.Key == problem.Key) == true ? $", since {Wording.Time(problem.Since)}" : "";
         yield return $"{ProblemWords.Severity(problem)}: {message} [{problem.Code}{since}]";
         foreach (var line in ProblemWords.PlanOf(_view, problem) is { } plan ? WaysOut(plan) : [])

@@ -99,7 +99,7 @@ internal static class ServiceRules
             ServiceView.NoWeight when service.Row!.Refused is not [_, ..] =>
                 ($"No real server of {name} accepts new connections.", ProblemRemedies.RaiseWeight),
             _ => ($"{name} is missing from the IPVS table of {node}, or incomplete there.",
-                NeedsNamedGroup(service) ? ProblemRemedies.HoldService : ProblemRemedies.CheckEvents(node)),
+                ProblemRemedies.CheckEvents(node)),
         };
         if (tableLags && service.Row!.Refused.Count == 0)
             text.Remedy = ProblemRemedies.AwaitTable(node);
@@ -114,10 +114,6 @@ internal static class ServiceRules
         };
         return reason == ServiceView.ChecksFail ? dead : NewServices.Excuse(view, service, dead);
     }
-
-    /// <summary>Agents before 0.6.0 do not find a service's group by its VIP.</summary>
-    private static bool NeedsNamedGroup(ServiceView service) => service is { Declared.Group: null, Row: null }
-        && Version.TryParse(service.Director?.AgentVersion, out var version) && version < new Version(0, 6);
 
     /// <summary>This is a mistake in the topology and no outage, because no client was served before. So it is only a warning.</summary>
     private static IEnumerable<Finding> NotHeld(ClusterTopology topology)

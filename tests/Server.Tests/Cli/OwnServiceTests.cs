@@ -6,10 +6,6 @@ using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Server.Tests.Real;
 using ClusterPortal.Shared.Contracts;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Cli;
@@ -42,33 +38,6 @@ public sealed class OwnServiceTests(ITestOutputHelper output)
         await cluster.EndPortalAsync("KILL");
         Assert.Contains("Without the portal, \"standby\"", await RunAsync(3, state, "out-of-service"), StringComparison.Ordinal);
     });
-
-    [Fact]
-    public async Task A_portal_without_the_route_is_named_as_too_old()
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        await using var portal = builder.Build();
-        portal.MapPost("/api/v1/agents/{agent}/challenge", () => new ChallengeResponse("nonce"));
-        portal.MapFallback(() => Results.Problem(statusCode: 401));
-        await portal.StartAsync();
-        using var user = new CliUser();
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var state = StateDirectory.Open(user.PathOf("state"));
-        var identity = new AgentIdentity
-        {
-            AgentId = Guid.NewGuid(),
-            ClusterId = Guid.NewGuid(),
-            Cluster = "web",
-            Node = "a",
-            Portal = portal.Urls.Single(),
-            PortalKey = Convert.ToBase64String(key.ExportSubjectPublicKeyInfo()),
-        };
-        state.Install(identity, () => state.WriteKey(key));
-
-        Assert.Contains("is older than 0.7.0", await RunAsync(1, state.Path, "out-of-service"), StringComparison.Ordinal);
-    }
 
     private static async Task AssertKeyOpensNothingElseAsync(RealCluster cluster, string route)
     {

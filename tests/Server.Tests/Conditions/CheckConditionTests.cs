@@ -102,19 +102,6 @@ public sealed class CheckConditionTests
         static HealthCheck? AtVip(HealthCheck check) => DefaultClientChecks.Add(Running(check)).Groups[0].ClientCheck;
     }
 
-    [Fact]
-    public void It_waits_for_the_last_agent_that_cannot_read_it()
-    {
-        var before = Checking("tcp://127.0.0.1:53");
-        var current = before.Nodes.Aggregate(Status(before),
-            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.7.0", MaxGroups = 255, Observations = [] }));
-        var mixed = current.With("lb2", report => report with { AgentVersion = "0.6.0" });
-
-        Assert.Null(OlderAgents.Refusal(before, Running(Dns), current));
-        Assert.Equal("Agents older than 0.7.0 cannot read kind: check. Upgrade lb2 first.",
-            OlderAgents.Refusal(before, Running(Dns), mixed)?.Message);
-    }
-
     private static ClusterTopology Running(HealthCheck check) => With(new CheckCondition { Name = "check", Check = check });
 
     private static IEnumerable<string> ProblemsOfConditions(ClusterTopology topology) => TopologyRules.Check(topology)

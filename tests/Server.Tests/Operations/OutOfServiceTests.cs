@@ -44,19 +44,6 @@ public sealed class OutOfServiceTests
     }
 
     [Fact]
-    public void Agents_before_the_record_keep_a_topology_that_they_can_read()
-    {
-        var status = Status(Topology).With("web2", report => report with { AgentVersion = "0.5.0" });
-        status = status with
-        {
-            Nodes = [.. status.Nodes.Select(n => n with { Report = n.Report! with { MaxGroups = 64, Observations = [] } })],
-        };
-
-        Assert.Equal("Agents older than 0.6.0 cannot read outOfService. Upgrade web2 first.",
-            OlderAgents.Refusal(Topology, Drained, status)?.Message);
-    }
-
-    [Fact]
     public void A_director_keeps_its_groups_until_its_own_connections_have_ended()
     {
         var drain = Plan(OperationKind.OutOfService, "lb1", Status(Topology));

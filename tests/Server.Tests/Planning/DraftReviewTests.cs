@@ -36,7 +36,7 @@ public sealed class DraftReviewTests(PortalFixture portal)
         Assert.Equal([("lb1", "job")], review.Lacking);
         Assert.Equal(
             [
-                "The change was not checked on lb2: the agent is older than 0.3.0.",
+                "The change was not checked on lb2: the agent could not run the check.",
                 "The change was not checked on web1, web2: no agent is connected.",
             ],
             review.Notes);

@@ -87,13 +87,11 @@ public sealed class ForecastTests
     }
 
     [Theory]
-    [InlineData("0.2.0", "unmanaged", "stops the changed resources of vip at once")]
-    [InlineData("0.3.0", "unmanaged", null)]
-    [InlineData("0.2.0", "appended", "stops all of vip if a new resource fails")]
-    [InlineData("0.3.0", "appended", null)]
+    [InlineData("0.7.0", "unmanaged", null)]
+    [InlineData("0.7.0", "appended", null)]
     [InlineData("0.7.0", "inserted", "restarts all of vip for this change")]
     [InlineData("0.8.0", "inserted", null)]
-    [InlineData("0.3.0", "condition", "have not run yet: haproxy")]
+    [InlineData("0.7.0", "condition", "have not run yet: haproxy")]
     public void What_a_prediction_cannot_show_is_a_caveat(string version, string edit, string? expected)
     {
         var before = Topology with { Groups = [Web with { Unmanaged = edit == "unmanaged" ? true : null }] };

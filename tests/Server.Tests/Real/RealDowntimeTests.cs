@@ -58,7 +58,7 @@ public sealed class RealDowntimeTests(ITestOutputHelper output)
         var lost = await AssertContainedAsync(cluster, client, OrderCause.NodeLost);
         var listed = cluster.Agents.Command(1, "get failovers");
         output.WriteLine(listed + cluster.Agents.Command(1, "status"));
-        Assert.Matches(@"(?s)vip +b +a +node-dead +(at most|[\d.]+ to) .*Not answering, or older than 0.7.0: b\.", listed);
+        Assert.Matches(@"(?s)vip +b +a +node-dead +(at most|[\d.]+ to) .*Not answering: b\.", listed);
         Assert.Matches(@"last move .*: vip from b to a \(node-dead\), downtime ", cluster.Agents.Command(1, "status"));
         Assert.InRange(lost.DowntimeHighMs!.Value, 1, cluster.Topology.Timing.DeadtimeMs * 2);
     }

@@ -59,10 +59,6 @@ public sealed class RealMachineTests(ITestOutputHelper output) : IDisposable
         await PlayAsync("app", App);
         Assert.Equal("api/app", await DrainedAsync());
         await _user.OkAsync("undrain", "api", "app");
-
-        Assert.Contains("Put the node in standby", await PlayAsync("c", "10.88.0.3", "-e", "clusterportal_has_older_agents=true"));
-        Assert.Equal("", await DrainedAsync());
-        Assert.Matches(@"\nc +online ", await _user.OkAsync("get", "nodes"));
     });
 
     public void Dispose() => _user.Dispose();
@@ -107,7 +103,7 @@ public sealed class RealMachineTests(ITestOutputHelper output) : IDisposable
         _user.Variables["PATH"] = $"{_user.PathOf("bin")}:/usr/bin:/bin";
     }
 
-    private async Task<string> PlayAsync(string name, string address, params string[] options)
+    private async Task<string> PlayAsync(string name, string address)
     {
         var play = _user.Write("play.yml", $$$"""
             - hosts: localhost
@@ -125,7 +121,7 @@ public sealed class RealMachineTests(ITestOutputHelper output) : IDisposable
                     msg: "drained:{% for s in servers.stdout | from_json if s.drained %} {{ s.service }}/{{ s.server }}{% endfor %}."
                 - import_role: { name: clusterportal.ha.patch, tasks_from: return }
             """);
-        using var command = new RunningCommand([Playbook, play, .. options], _user.Variables);
+        using var command = new RunningCommand([Playbook, play], _user.Variables);
         var outcome = await command.EndAsync();
         Assert.True(outcome.Code == 0, outcome.ToString());
         return outcome.Out;

@@ -31,15 +31,8 @@ public sealed class RoutedVipTests
     }
 
     [Fact]
-    public void An_older_agent_is_not_given_the_new_fields()
-    {
+    public void Routing_is_absent_unless_set() =>
         Assert.DoesNotContain("routing", CanonicalJson.Write(Empty), StringComparison.Ordinal);
-        Assert.Null(OlderAgents.Refusal(Empty, Example, Served()));
-        var mixed = Served().With("node3", report => report with { AgentVersion = "0.2.0" });
-        Assert.EndsWith("Upgrade node3 first.", OlderAgents.Refusal(Empty, Example, mixed)?.Message, StringComparison.Ordinal);
-        var other = Example with { Routing = new() { Daemon = BgpDaemon.Other } };
-        Assert.Contains("cannot read daemon: other", OlderAgents.Refusal(Example, other, Served())?.Message, StringComparison.Ordinal);
-    }
 
     [Fact]
     public void The_nodes_check_new_VIPs_and_changed_peerings()

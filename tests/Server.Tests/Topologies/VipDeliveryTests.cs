@@ -39,16 +39,13 @@ public sealed class VipDeliveryTests
     }
 
     [Theory]
-    [InlineData("cloud", "attach, probePort", DraftNeedKind.Port)]
-    [InlineData("virtual-mac", "virtualMac", DraftNeedKind.NewInterface)]
-    public void New_fields_are_checked_on_the_nodes_and_kept_from_older_agents(string example, string fields, DraftNeedKind need)
+    [InlineData("cloud", DraftNeedKind.Port)]
+    [InlineData("virtual-mac", DraftNeedKind.NewInterface)]
+    public void New_fields_are_checked_on_the_nodes(string example, DraftNeedKind need)
     {
         var after = Examples.Read(example);
         var before = after with { Groups = [] };
         Assert.Contains(new DraftNeeds(before, after).Of("node2")!.Needs, found => found.Kind == need);
-        var status = after.Nodes.Aggregate(Pictures.Healthy(after, "node1"),
-            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.2.0", MaxGroups = 255 }));
-        Assert.Contains($"cannot read {fields}.", OlderAgents.Refusal(before, after, status)?.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -67,22 +64,6 @@ public sealed class VipDeliveryTests
         var topology = Examples.Read("virtual-mac");
         Assert.Contains("vrrp.51, where firewall", Assert.Single(VirtualMacNotes.Of(topology with { Groups = [] }, topology)));
         Assert.Empty(VirtualMacNotes.Of(topology, topology));
-    }
-
-    [Fact]
-    public void Fields_for_the_elections_of_keepalived_are_kept_from_older_agents()
-    {
-        var group = new Group
-        {
-            Name = "web",
-            Resources = [new IpResource { Name = "vip", Address = Vip, TrackCarrier = false }],
-            Preferences = [new("lb1", 1) { Failback = new() }],
-            ScoreRange = new(1, 254),
-        };
-        var status = Farm.Nodes.Aggregate(Served(),
-            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.2.0", MaxGroups = 255 }));
-        Assert.Contains("trackCarrier, preferences.failback, scoreRange",
-            OlderAgents.Refusal(Farm, Farm with { Groups = [group] }, status)?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

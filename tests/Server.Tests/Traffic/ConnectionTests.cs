@@ -32,9 +32,6 @@ public sealed class ConnectionTests(PortalFixture portal)
         Assert.Equal(new ConnectionFilter("198.51.100.0/24", "192.0.2.21:80", "close", 5), _asked);
         Assert.Equal(HttpStatusCode.Forbidden, (await viewer.GetAsync(url)).StatusCode);
         Assert.Equal(HttpStatusCode.BadRequest, (await @operator.GetAsync(url + "?client=me")).StatusCode);
-        await owner.ReportAsync(Healthy.Nodes[0].Report! with { Sequence = 99, AgentVersion = "0.5.0" });
-        await portal.UntilAsync(_cluster, status => status.Nodes[0].Report?.AgentVersion == "0.5.0");
-        Assert.Equal(HttpStatusCode.Conflict, (await @operator.GetAsync(url)).StatusCode);
     }
 
     [Fact]
@@ -68,8 +65,6 @@ public sealed class ConnectionTests(PortalFixture portal)
     {
         Assert.Equal(Codes.NotFound, (await ErrorAsync(Healthy, "ftp", new())).Code);
         Assert.Equal(Codes.Unreachable, (await ErrorAsync(Healthy, "http", new())).Code);
-        var older = Healthy.With("lb1", report => report with { AgentVersion = "0.5.0" });
-        Assert.Contains("older than 0.6.0", (await ErrorAsync(older, "http", new())).Message, StringComparison.Ordinal);
         var stopped = Healthy.With("lb1", report => report with { Groups = [] });
         Assert.StartsWith("No node runs", (await ErrorAsync(stopped, "http", new())).Message, StringComparison.Ordinal);
     }

@@ -10,7 +10,6 @@ using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Status;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Cli.Standalone;
 
@@ -28,7 +27,6 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
 
     private ControlRequest _request = new(RolloutDriver.Verb);
     private RolloutProgress _progress = RolloutProgress.Initial;
-    private RolloutDriver? _ownDriver;
     private PosixSignalRegistration? _interrupt;
 
     /// <value>The change is a step of an action, which goes on. A problem of this moment may be gone at its end.</value>
@@ -42,17 +40,9 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         _request = _request with { Target = start.Hash };
         var json = JsonSerializer.Serialize(start, RolloutJson.Default.RolloutStart);
         var starting = _request with { Step = RolloutDriver.StartStep, Command = json };
-        if (TryAsk(starting))
-        {
-            RolloutDeputy.Appoint(Members.ThroughAgent(state.Path), state.ReadIdentity()!.Node, start, json);
-        }
-        else
-        {
-            // An agent before 0.6.0 runs no rollouts.
-            _ownDriver = new RolloutDriver(state, () => JoinSecret.Of(state).Revision, time, NullLogger.Instance) { IsStored = false };
-            TryAsk(starting);
-        }
-
+        if (!TryAsk(starting))
+            throw new AgentException("Nothing was changed, because this node's agent did not begin to watch the change. Try again.");
+        RolloutDeputy.Appoint(Members.ThroughAgent(state.Path), state.ReadIdentity()!.Node, start, json);
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => TryAsk(_request with { Step = RolloutDriver.KeepStep }));
     }
 
@@ -65,11 +55,7 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         return (_progress.Phase == RolloutPhase.Confirmed, Conclude(revision, mayCutOff));
     }
 
-    public void Dispose()
-    {
-        _interrupt?.Dispose();
-        _ownDriver?.Dispose();
-    }
+    public void Dispose() => _interrupt?.Dispose();
 
     private async Task WaitAsync(CancellationToken cancel)
     {
@@ -115,7 +101,7 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         if (mayCutOff && reasons.Count > 0)
             return Lasting("A member has not answered since the heartbeat paths changed, which risks split-brain. Check the firewalls.");
         string[] unknown = [Confirmation.Line(ServiceResult.Unknown), .. problems];
-        if (_progress.IsOver || _ownDriver is not null)
+        if (_progress.IsOver)
             return unknown;
         return [.. unknown, "If a service turns out to have ended within a minute, the agent still rolls the change back."];
     }
@@ -131,7 +117,7 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
     {
         try
         {
-            var answer = _ownDriver?.Answer(request) ?? ControlClient.Ask(state.Path, request);
+            var answer = ControlClient.Ask(state.Path, request);
             if (answer.Ok)
                 _progress = JsonSerializer.Deserialize(answer.Text!, RolloutJson.Default.RolloutProgress)!;
             return answer.Ok;

@@ -27,9 +27,6 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
     private readonly Lock _lock = new();
     private volatile bool _isDisposed;
 
-    /// <value>False in a command that stands in for an older agent, which would not continue the rollout.</value>
-    public bool IsStored { get; init; } = true;
-
     /// <value>Only the daemon has an event log.</value>
     public EventLog? Events { get; init; }
 
@@ -145,7 +142,7 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
 
     private void Store(RolloutStart start, RolloutProgress progress)
     {
-        if (IsStored && !_isDisposed)
+        if (!_isDisposed)
             _files.Store(start, progress);
     }
 

@@ -27,15 +27,8 @@ internal sealed class NodeCredentials(PortalAddress portal, PortalSignIn signIn)
         var response = await base.SendAsync(request, cancellationToken);
         if (response.StatusCode != HttpStatusCode.Unauthorized)
             return response;
-        using (response)
-        {
-            // An older portal has no such route, and asks for a user's token.
-            var knowsAgents = response.Headers.WwwAuthenticate.Any(challenge => challenge.Parameter == "realm=\"agent\"");
-            throw new AgentException(knowsAgents
-                ? $"The portal {portal.Text} no longer accepts this node's key. Enrol the node again."
-                : $"The portal {portal.Text} is older than 0.7.0, so a node cannot ask for this itself. "
-                    + "Upgrade the portal, or use its dashboard or \"clusterportal login\".");
-        }
+        response.Dispose();
+        throw new AgentException($"The portal {portal.Text} no longer accepts this node's key. Enrol the node again.");
     }
 
     private async Task<string?> SignInAsync(CancellationToken cancellationToken)

@@ -54,7 +54,7 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
         ],
     };
 
-    /// <summary>By node. One that does not answer, or whose agent is older than 0.7.0, is missing.</summary>
+    /// <summary>By node. One that does not answer is missing.</summary>
     public Dictionary<string, IReadOnlyList<NodeEvent>> Facts(IReadOnlyList<string> nodes) => ask(nodes, new(Guid.Empty, FactsVerb))
         .Where(answer => answer.Value.Events is not null)
         .ToDictionary(answer => answer.Key, answer => answer.Value.Events!, StringComparer.Ordinal);

@@ -9,8 +9,3 @@
   failed_when: clusterportal_now.rc != 0 or (clusterportal_now.stdout | from_json).stoppedGroups | default([], true) | length > 0
   changed_when: true
   check_mode: false
-  when: not clusterportal_has_older_agents | bool
-
-- name: Do the same for agents that are too old for out-of-service
-  ansible.builtin.import_tasks: leave-older.yml
-  when: clusterportal_has_older_agents | bool

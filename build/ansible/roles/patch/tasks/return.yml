@@ -10,16 +10,6 @@
   retries: "{{ clusterportal_retries }}"
   delay: 3
   changed_when: true
-  when: not clusterportal_has_older_agents | bool
-
-- name: End the standby of an older agent
-  ansible.builtin.command: "{{ clusterportal_cli }} online {{ clusterportal_node_name | quote }} {{ clusterportal_action }}"
-  register: clusterportal_now
-  until: clusterportal_now.rc != 3
-  retries: "{{ clusterportal_retries }}"
-  delay: 3
-  changed_when: true
-  when: clusterportal_has_older_agents | bool and clusterportal_state == 'online'
 
 - name: Undrain the real servers that in-service does not return
   ansible.builtin.command: "{{ clusterportal_cli }} undrain {{ item.service | quote }} {{ item.server | quote }} {{ clusterportal_action }}"

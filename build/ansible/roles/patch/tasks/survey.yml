@@ -6,7 +6,7 @@
 
 - name: Read the cluster's state
   ansible.builtin.command: "{{ clusterportal_cli }} {{ item }} --output json"
-  loop: [get nodes, get groups, get real-servers, alerts]
+  loop: [get nodes, get real-servers, alerts]
   delegate_to: "{{ clusterportal_cli_host }}"
   register: clusterportal_before
   changed_when: false

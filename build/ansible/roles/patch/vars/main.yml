@@ -4,22 +4,15 @@ clusterportal_action: "--reason {{ clusterportal_reason | quote }} --timeout {{ 
 clusterportal_state: >-
   {{ clusterportal_before.results[0].stdout | from_json | selectattr('name', '==', clusterportal_node_name) | map(attribute='state')
   | first | default('not in the topology') }}
-clusterportal_started: >-
-  {{ clusterportal_before.results[1].stdout | from_json | selectattr('state', '==', 'started') | map(attribute='name') }}
-clusterportal_has_older_agents: >-
-  {{ clusterportal_before.results[0].stdout | from_json | map(attribute='agent', default='') | select | select('version', '0.6.0', '<')
-  | list | length > 0 }}
 clusterportal_own_node: "{{ [] if clusterportal_state == 'not in the topology' else [clusterportal_node_name] }}"
-clusterportal_entries: "{{ clusterportal_before.results[2].stdout | from_json | selectattr('address', 'in', clusterportal_addresses) }}"
+clusterportal_entries: "{{ clusterportal_before.results[1].stdout | from_json | selectattr('address', 'in', clusterportal_addresses) }}"
 clusterportal_is_only_server: >-
   {{ clusterportal_own_node | length == 0 and clusterportal_entries | length > 0 and 'clusterportal_nodes' not in group_names }}
 clusterportal_servers: "{{ clusterportal_entries | rejectattr('drained') }}"
 clusterportal_used_addresses: "{{ clusterportal_servers | map(attribute='address') | unique }}"
 # What an operator has drained stays drained. in-service would end every drain of an address, so undrain returns its other servers.
-clusterportal_undrain_addresses: >-
-  {{ clusterportal_used_addresses if clusterportal_has_older_agents | bool
-  else clusterportal_entries | selectattr('drained') | map(attribute='address') }}
+clusterportal_undrain_addresses: "{{ clusterportal_entries | selectattr('drained') | map(attribute='address') }}"
 # An operator's own silence of the node stays as it is.
 clusterportal_silenced: >-
-  {{ (clusterportal_before.results[3].stdout | from_json).silences | selectattr('node', 'defined')
+  {{ (clusterportal_before.results[2].stdout | from_json).silences | selectattr('node', 'defined')
   | selectattr('node', '==', clusterportal_node_name) | rejectattr('reason', '==', clusterportal_reason) | list | length > 0 }}
