@@ -42,7 +42,8 @@ public sealed class AgentHub(
         var origin = new AgentOrigin(Callers.AddressOf(Context.GetHttpContext()!), Incarnation: null);
         var connection = new AgentConnection(agent, Context) { Origin = origin };
         Context.Items[Key] = connection;
-        if (!claims.IsHeld(agent))
+        // A refused agent tries again every few seconds. It must neither count as connected nor flood the history.
+        if (!claims.IsHeld(agent) && live.Find(agent.ClusterId)?.IsRefused(agent.Node) != true)
             Admit(connection);
         return Task.CompletedTask;
     }
@@ -67,6 +68,7 @@ public sealed class AgentHub(
 
     public async Task<AgentWelcome> Hello(AgentHello hello)
     {
+        RefuseIfTooOld(Connection.Agent, hello.AgentVersion);
         await ClaimAsync(Connection, hello);
         var agent = Me.Agent;
 
@@ -159,6 +161,14 @@ public sealed class AgentHub(
             return Task.CompletedTask;
         me.Probing = (me.Probing.Url, head.Revision.Hash);
         return Clients.Caller.SetTargets(ProbeTargets.Of(head.Revision.Number, head.Topology, me.Probing.Url));
+    }
+
+    private void RefuseIfTooOld(AgentRecord agent, string version)
+    {
+        var isTooOld = PreviousRelease.IsNewerThan(version);
+        live.Find(agent.ClusterId)?.Refused(agent.Node, isTooOld ? version : null);
+        if (isTooOld)
+            throw new HubException(PreviousRelease.Refusal(agent.Node, version).ToString());
     }
 
     private async Task ClaimAsync(AgentConnection me, AgentHello hello)

@@ -46,6 +46,10 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private ImmutableHashSet<string> EnrolledNodes { get; init; } = ImmutableHashSet.Create<string>(StringComparer.Ordinal);
 
+    /// <value>By node: the version of an agent that this replica has refused as too old.</value>
+    private ImmutableDictionary<string, string> RefusedVersions { get; init; } =
+        ImmutableDictionary.Create<string, string>(StringComparer.Ordinal);
+
     internal ClusterHistory History { get; private init; } = ClusterHistory.Empty(Head.Topology);
 
     /// <value>What everybody may see of the topology.</value>
@@ -73,7 +77,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         var reports = Reports.SetItem(report.Node, new(report, at));
         if (known is not null && ReportState.Same(known.Report, report))
             return this with { Reports = reports };
-        var next = this with { Reports = reports, News = News + 1 };
+        var next = WithRefusal(report.Node, version: null) with { Reports = reports, News = News + 1 };
         return Stories is [{ Candidates.Count: 0 } newest, ..] && next.Reasons(newest) is { Count: > 0 } reasons
             ? next with { Stories = [newest with { Candidates = reasons }, .. Stories.Skip(1)] }
             : next;
@@ -94,6 +98,16 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     public ClusterPicture WithConnection(string node, bool connected) =>
         this with { ConnectedNodes = connected ? ConnectedNodes.Add(node) : ConnectedNodes.Remove(node) };
+
+    public bool IsRefused(string node) => RefusedVersions.ContainsKey(node);
+
+    /// <param name="version">Null ends the refusal.</param>
+    public ClusterPicture WithRefusal(string node, string? version)
+    {
+        if (version == RefusedVersions.GetValueOrDefault(node))
+            return this;
+        return this with { RefusedVersions = version is null ? RefusedVersions.Remove(node) : RefusedVersions.SetItem(node, version) };
+    }
 
     public ClusterPicture WithEnrolled(IReadOnlySet<string> nodes) => this with { EnrolledNodes = [.. nodes] };
 
@@ -181,6 +195,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
             Connected = IsConnected(node),
             ReportedAt = confirmedAt,
             CountersAt = heard?.ArrivedAt < confirmedAt ? heard!.ArrivedAt : null,
+            RefusedVersion = EnrolledNodes.Contains(node) ? RefusedVersions.GetValueOrDefault(node) : null,
             Report = heard?.Report,
         };
     }

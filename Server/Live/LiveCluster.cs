@@ -185,6 +185,11 @@ public sealed class LiveCluster : IDisposable
     /// <param name="isConnected">Asked under the lock, because an agent's next connection may overtake the end of its last one.</param>
     public void Connected(string node, Func<bool> isConnected) => Write(p => p.WithConnection(node, isConnected()));
 
+    public bool IsRefused(string node) => _picture.IsRefused(node);
+
+    /// <param name="version">Of an agent that is too old; null: its hello was taken.</param>
+    public void Refused(string node, string? version) => Write(p => p.WithRefusal(node, version));
+
     public void Enrolled(IReadOnlySet<string> nodes) => Write(p => p.WithEnrolled(nodes));
 
     /// <summary>New history: what is held already changes nothing.</summary>

@@ -109,6 +109,9 @@ public sealed record NodeStatus
     /// <value>When the report's counters and measurements arrived; null: at <see cref="ReportedAt"/>.</value>
     public DateTimeOffset? CountersAt { get; init; }
 
+    /// <value>The version of its agent, if the portal has refused that as too old; otherwise null.</value>
+    public string? RefusedVersion { get; init; }
+
     /// <value>Its last report, which may be old; null: none.</value>
     public NodeReport? Report { get; init; }
 }

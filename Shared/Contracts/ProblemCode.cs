@@ -107,6 +107,12 @@ public static class ProblemCode
     public const string AgentAway = "agent-away";
 
     /// <summary>
+    /// Its agent is older than the previous release. It stays a member, but the portal refuses it, and no agent restarts in place.
+    /// </summary>
+    /// <manual severity="warning" subject="node" details="guides/upgrade.md#an-agent-is-too-old"/>
+    public const string AgentTooOld = "agent-too-old";
+
+    /// <summary>
     /// It lacks the newest revision. This is info during a staged rollout. If a restore has left one unfinished, the problem says so.
     /// </summary>
     /// <manual severity="warning, info" subject="node" details="agent.md#while-the-portal-is-down"/>

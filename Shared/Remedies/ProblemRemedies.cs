@@ -11,6 +11,9 @@ public static class ProblemRemedies
 
     public static Sentence AskAgent(string node) => $"Run \"clusterportal-agent status\" on {node}; its portal line says why.";
 
+    public static Sentence InstallPreviousRelease(string node) =>
+        $"Install the agent's package of {PreviousRelease.Number} on {node}. That stops and moves nothing.";
+
     public static Sentence AskThere(string node) => $"Run status on {node}. Members can ask each other only over a UDP heartbeat path.";
 
     public static Sentence ApplyOneTopology => $"Apply the topology that you want.";

@@ -33,6 +33,7 @@ public static class RemedyGuide
         ProblemCode.NodeMaintenance => [EndMaintenance(Node)],
         ProblemCode.PingLost => [RestorePing(Node)],
         ProblemCode.AgentAway => [AskAgent(Node)],
+        ProblemCode.AgentTooOld => [InstallPreviousRelease(Node)],
         ProblemCode.RevisionBehind => [FindRejection],
         ProblemCode.TableDrift => [EndDrift],
         ProblemCode.NotBalanced => [LoadIpvs],

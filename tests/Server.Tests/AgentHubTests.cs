@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -25,6 +26,34 @@ public sealed class AgentHubTests(PortalFixture portal)
         Assert.Equal(RevisionVerdict.Valid, RevisionSigning.Verify(welcome.Revision, agent.Identity.PortalKey));
         Assert.Equal(32, Convert.FromBase64String(Assert.Single(welcome.Keys.Keys).Secret).Length);
         Assert.Null((await agent.HelloAsync(1, welcome.Revision.Hash)).Revision);
+    }
+
+    [Fact]
+    public async Task An_agent_that_is_too_old_is_refused_and_named_until_it_is_upgraded()
+    {
+        const string Refusal = "The agent of lb1 has version 0.6.0. Upgrade every node to 0.7.0 first.";
+        await portal.CreateAsync(Samples.Topology(_cluster));
+        await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
+        for (var tries = 1; tries <= 3; tries++)
+        {
+            Assert.EndsWith(Refusal, (await Assert.ThrowsAsync<HubException>(() => HelloAsync("0.6.0"))).Message, StringComparison.Ordinal);
+            await agent.Hub.StopAsync();
+            await agent.Hub.StartAsync();
+        }
+
+        var refused = await portal.UntilAsync(_cluster, s => s.Nodes[0] is { Connected: false, RefusedVersion: "0.6.0" });
+        var problem = Assert.Single(refused.Problems!, one => one.Code == ProblemCode.AgentTooOld);
+        Assert.Equal(("lb1", Refusal), (problem.Subject, problem.Message));
+
+        Assert.NotNull((await HelloAsync("0.7.0")).Revision);
+        var upgraded = await portal.UntilAsync(_cluster, s => s.Nodes[0].Connected && Connections(s) >= 2);
+        Assert.Equal(2, Connections(upgraded));
+        Assert.DoesNotContain(upgraded.Problems!, one => one.Code == ProblemCode.AgentTooOld);
+
+        Task<AgentWelcome> HelloAsync(string version) =>
+            agent.Hub.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), new AgentHello(version, "0", 0, ""));
+
+        static int Connections(ClusterStatus status) => status.RecentEvents.Count(e => e.Kind == EventKind.AgentConnected);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State.Control;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -15,6 +16,8 @@ internal static class AdoptCommand
         {
             await options.JoinAsync(parsed, async (state, portal, token) =>
             {
+                if (ControlServer.Answers(state.ControlSocket))
+                    RunningVersions.RefuseTooOld(state.Path); // an adoption ends with a restart in place
                 var identity = await Enrolment.AdoptAsync(state, portal, token, cancellationToken);
                 Console.WriteLine($"The portal {portal.Text} has adopted {identity.Node} of cluster {identity.Cluster}.");
                 try

@@ -54,9 +54,13 @@ internal sealed class NodeActions(ParseResult parsed, TimeProvider time)
         }
     }
 
-    private Task RestartAgentAsync() => parsed.GetValue(Flags.DryRun)
-        ? Console.Out.WriteLineAsync("The agent would restart in place. Nothing stops or moves.")
-        : ControlCommands.RestartAndReportAsync(_state, time, CancellationToken.None);
+    private Task RestartAgentAsync()
+    {
+        RunningVersions.RefuseTooOld(_state);
+        return parsed.GetValue(Flags.DryRun)
+            ? Console.Out.WriteLineAsync("The agent would restart in place. Nothing stops or moves.")
+            : ControlCommands.RestartAndReportAsync(_state, time, CancellationToken.None);
+    }
 
     /// <summary>The document has the fields of a portal's operation that a node knows, or the plan of a dry run.</summary>
     private async Task<int> WithResultAsync(OperationRequest request, Func<Task<int>> action)

@@ -29,14 +29,24 @@ internal static class PortalRules
         ? new(ProblemCode.ClusterSilent, Warning, SubjectKind.Cluster, "",
             $"No agent reports to the portal, so the state of the cluster is unknown.",
             ProblemRemedies.CheckPortalLink)
-        { Since = view.Status.Nodes.Max(node => node.ReportedAt) }
+        {
+            Since = view.Status.Nodes.Max(node => node.ReportedAt),
+            Suspects = view.Status.Nodes.SelectMany(node => Keys(node.Name, ProblemCode.AgentTooOld)),
+        }
         : new(ProblemCode.WaitingForAgents, Warning, SubjectKind.Cluster, "", $"No node has an agent yet.",
             ProblemRemedies.InstallAgents(view.Status.Nodes is [var first, ..] ? first.Name : ""));
+
+    public static IEnumerable<Finding> TooOldAgents(ClusterView view) =>
+        from node in view.Status.Nodes
+        let version = TooOldVersion(view, node)
+        where version is not null
+        select new Finding(ProblemCode.AgentTooOld, Warning, SubjectKind.Node, node.Name,
+            PreviousRelease.Refusal(node.Name, version), ProblemRemedies.InstallPreviousRelease(node.Name));
 
     public static IEnumerable<Finding> Agents(ClusterView view)
     {
         var (status, members) = (view.Status, NodeRules.Partition(view));
-        foreach (var node in status.Nodes)
+        foreach (var node in status.Nodes.Where(node => TooOldVersion(view, node) is null))
         {
             if (HasNoAgent(node))
             {
@@ -84,6 +94,12 @@ internal static class PortalRules
         status.Operations?.Any(o => o is { Kind: OperationKind.Apply, State: OperationState.Running }) == true;
 
     public static bool HasNoAgent(NodeStatus node) => node is { Enrolled: false, Report: null };
+
+    private static string? TooOldVersion(ClusterView view, NodeStatus node)
+    {
+        var version = view.ReportOf(node.Name)?.AgentVersion ?? node.RefusedVersion;
+        return PreviousRelease.IsNewerThan(version) ? version : null;
+    }
 
     private static Finding Unanswered(string node, string asker) => new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node,
         $"{node} is a member of the cluster, but does not send its status to {asker}.", ProblemRemedies.AskThere(node));

@@ -23,7 +23,7 @@ internal static class VerdictRules
         ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NotServed, ProblemCode.NodePartitioned,
         ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
         ProblemCode.GroupIncomplete, ProblemCode.PingLost, StalledServer, ProblemCode.AgentAway, ProblemCode.TableDrift,
-        ProblemCode.ServerDown,
+        ProblemCode.ServerDown, ProblemCode.AgentTooOld,
         ProblemCode.StrayRoute, ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown,
         ProblemCode.CloneIncomplete, ProblemCode.PartlyServed, ProblemCode.LinkSilent, ProblemCode.RoutesDiffer,
         ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.DeliveryFailed,

@@ -84,7 +84,7 @@ public static class Samples
                 Incarnation = "a1b2c3d4",
                 Sequence = 4711,
                 At = Now.AddMilliseconds(-300),
-                AgentVersion = "0.1.0",
+                AgentVersion = "0.8.0",
                 UptimeMs = 3_600_000,
                 RevisionNumber = 12,
                 RevisionHash = new string('a', 64),
