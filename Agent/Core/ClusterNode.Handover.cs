@@ -19,15 +19,12 @@ public sealed partial class ClusterNode
     /// Null while a group is starting or stopping: ask again after the next step. After a result, this node must neither be stepped nor
     /// send again, because its successor would not know of later grants.
     /// </summary>
-    /// <param name="resumesUnedited">
-    /// The next process reads <see cref="GroupHandover.RunsAs"/>. Otherwise it gets no group that differs from its declaration.
-    /// </param>
-    public NodeHandover? HandOver(bool resumesUnedited = true)
+    public NodeHandover? HandOver()
     {
         // The next process would not know of the lost carrier.
         if (_groups.Carriers.AnyPending)
             return null;
-        if (_groups.Inherited.HandOver(resumesUnedited) is not { } groups)
+        if (_groups.Inherited.HandOver() is not { } groups)
             return null;
         var moves = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var move in _coordinator.Moves.Entries.Where(move => move.Target >= 0))

@@ -30,7 +30,7 @@ public sealed partial class ClusterNode
         var excluded = _quorum.Exclusive && !elsewhere.IsEmpty && !_quorum.Quorate(_peers.Up.With(_cluster.Self) - elsewhere);
         // A machine whose clock stood still may hold a lease that is long over. A quorum in later views proves that.
         var outvoted = !elsewhere.IsEmpty && _quorum.Quorate(elsewhere);
-        _evicted = !_quorum.RunsWithoutQuorum && (outvoted || (_hadLease && excluded && AcceptReleases(elsewhere)));
+        _evicted = !_quorum.RunsWithoutQuorum && (outvoted || (_hadLease && excluded));
         if (_evicted)
         {
             Hold(StopReason.Excluded);
@@ -73,28 +73,5 @@ public sealed partial class ClusterNode
         }
 
         return elsewhere;
-    }
-
-    /// <summary>An older agent waits for its grant to expire in any case, so an early stop would only lengthen the outage.</summary>
-    private bool AcceptReleases(NodeSet peers)
-    {
-        foreach (var other in peers)
-        {
-            if (_peers[other].Last is { AcceptsRelease: false } last && HasGrantToSelf(last))
-                return false;
-        }
-
-        return true;
-    }
-
-    private bool HasGrantToSelf(Heartbeat packet)
-    {
-        foreach (var grant in packet.OpenGrants)
-        {
-            if (grant.Node == _cluster.Self)
-                return true;
-        }
-
-        return false;
     }
 }

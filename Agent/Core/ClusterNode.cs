@@ -427,20 +427,18 @@ public sealed partial class ClusterNode
         if (_views.Accepted.Id.IsNone)
             return true;
         var proposer = _views.Accepted.Id.Proposer;
-        var (orders, appends) = (_coordinator.Orders, true);
+        var orders = _coordinator.Orders;
         if (!_views.Coordinates)
         {
             if (!_peers.Up.Contains(proposer) || _peers[proposer].Last is not { } last
                 || last.Accepted != _views.Accepted || last.Incarnation != _views.Accepted.Id.ProposerIncarnation)
                 return true;
-            (orders, appends) = (last.Orders, last.Boot != 0); // the releases after 0.1.0 name their boot
-            if (last.Revision == Revision && !appends)
-                _groups.Orders.RestartUnextended(orders);
+            orders = last.Orders;
         }
 
         var view = _views.Accepted;
         return orders.Length == 0 || _groups.Orders.Obey(orders, new OrderContext(
-            view.Id.Term, StartsUntil, _grants.LeaseEndIn(view.Id), appends, _quorum.RunsWithoutQuorum ? _cluster.Nodes : view.Members));
+            view.Id.Term, StartsUntil, _grants.LeaseEndIn(view.Id), _quorum.RunsWithoutQuorum ? _cluster.Nodes : view.Members));
     }
 
     /// <summary>The next timer that no packet can extend.</summary>

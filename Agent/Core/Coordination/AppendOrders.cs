@@ -9,8 +9,7 @@ internal sealed class AppendOrders(ClusterConfig cluster, MemberReports members,
 {
     /// <summary>
     /// Null unless the group runs without its last resources. They need a start order, with every check of a first start: the node may
-    /// have stopped the group by the time the order arrives, and then starts all of it. No order to keep the group is given meanwhile,
-    /// because that is how a member recognises a coordinator of 0.1.0 (<see cref="OrderFollower.RestartUnextended"/>).
+    /// have stopped the group by the time the order arrives, and then starts all of it.
     /// </summary>
     public Wait? Decide(GroupInView group)
     {

@@ -4,7 +4,7 @@ namespace ClusterPortal.Agent.Core.Databases;
 
 public enum ComparisonResult
 {
-    /// <summary>No primary is recorded, or an older agent runs a copy. The OCF agent's scores decide alone.</summary>
+    /// <summary>No primary is recorded, or a copy tells no facts. The OCF agent's scores decide alone.</summary>
     Unavailable,
 
     /// <summary>The nodes have not given their positions yet.</summary>
@@ -91,7 +91,7 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <param name="isLate">Copies that have not answered by now count as stopped.</param>
     public Comparison Compare(ulong? round, bool isLate)
     {
-        // An agent older than 0.5.0 does not tell what its copy has.
+        // A copy that does not tell what it has cannot be compared.
         if (Record is not { IsAlone: true } && Members.Any(node => StateOf(node) is { Role: not CopyRole.Stopped, Facts: null }))
             return Unavailable;
 
@@ -132,7 +132,7 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     {
         if (Record is not { } record || copy.IsInMemory || copy.IsPrimary)
             return null;
-        // A primary under an agent older than 0.5.0 does not keep the record up to date.
+        // A primary that tells no facts does not keep the record up to date.
         if (Primary is { } primary && FactsOf(primary) is null)
             return null;
         if (copy.Database != record.Database)

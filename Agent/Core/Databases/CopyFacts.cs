@@ -33,13 +33,13 @@ public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, 
 
     private const string Holds = "h";
 
-    /// <value>The identifier of a comparable copy. Agents of 0.5.0 neither write nor read it.</value>
+    /// <value>The identifier of a comparable copy.</value>
     public string Database { get; init; } = Unknown;
 
-    /// <value>As primary, its agent expects that an absent standby may still run. Agents before 0.7.0 do not.</value>
+    /// <value>As primary, its agent expects that an absent standby may still run.</value>
     public bool KnowsOfHolds { get; init; } = true;
 
-    /// <summary>Null: the node is absent, has not looked at its copy, or has an agent older than 0.5.0.</summary>
+    /// <summary>Null: the node is absent, has not looked at its copy, or tells no facts.</summary>
     public static CopyFacts? In(AttributeTable table, string clone, string node) =>
         CopyState.In(table, clone, node).Facts?.Split(' ') is [var phase, var history, var offset, var parent, var round, .. var later]
             ? new((CopyPhase)CopyState.Number(phase), new(history, CopyState.Number(offset)), parent, CopyState.Number(round))

@@ -78,7 +78,7 @@ public sealed class CopyTracker(string node)
         Setting = holdsRole ? SettingChange.None : _commits.OfStandby(reading, Patience, now);
         if (holdsRole)
             return reading is { IsPrimary: true } ? KeepRecord(copies, reading, now) : [];
-        // An older agent has promoted its copy, and keeps no record.
+        // An agent that tells no facts has promoted its copy, and keeps no record.
         return copies is { Record: not null, Primary: { } primary } && copies.FactsOf(primary) is null
             ? [new(PrimaryRecord.KeyOf(copies.Clone), Value: null)]
             : [];

@@ -69,7 +69,7 @@ public static class PromotionScores
 
     /// <summary>Coordinated clones wait while the cluster cannot keep their attributes.</summary>
     public static IEnumerable<ConditionReport> WithoutAttributes(IReadOnlyList<Group> groups, AttributeAccess access) =>
-        from clones in access is AttributeAccess.OlderAgent or AttributeAccess.Unconfirmed ? groups : []
+        from clones in access is AttributeAccess.MemberWithoutEntry or AttributeAccess.Unconfirmed ? groups : []
         from clone in clones.Resources.Where(resource => resource is OcfResource { Coordinated: true })
         select new ConditionReport
         {
@@ -78,8 +78,8 @@ public static class PromotionScores
             Kind = ConditionReport.HostKind,
             State = ConditionState.Failing,
             RulesOut = true,
-            Detail = access == AttributeAccess.OlderAgent
-                ? Sentence.Text($"agents older than 0.4.0 cannot keep the attributes of {clone.Name}. Upgrade every node")
+            Detail = access == AttributeAccess.MemberWithoutEntry
+                ? Sentence.Text($"a member does not keep the attributes of {clone.Name}. Check its revision and version")
                 : Sentence.Text($"too few voters have the attributes of {clone.Name}. Bring the others back"),
         };
 

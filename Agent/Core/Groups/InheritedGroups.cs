@@ -13,7 +13,7 @@ internal sealed class InheritedGroups(
     private bool _hasUnissuedStops;
 
     /// <summary>Null while a group is in transition: the next process could not know what runs.</summary>
-    public IReadOnlyList<GroupHandover>? HandOver(bool resumesUnedited)
+    public IReadOnlyList<GroupHandover>? HandOver()
     {
         var handovers = new List<GroupHandover>(groups.All.Length);
         foreach (var group in groups.All)
@@ -22,8 +22,6 @@ internal sealed class InheritedGroups(
                 || group.DeferredRestart is not null || group.Hold is not null)
                 return null;
             var differs = groups.IsIncomplete(group) || group is { Established.FailedAppend: not null } or { DeferredEdit: not null };
-            if (differs && !resumesUnedited)
-                return null;
             // Where the declaration is what runs, it has the newer timeouts.
             var runs = !differs && cluster.Group(group.Name) is { } declared ? declared.Resources
                 : [.. group.Resources.Take(group.Established.Count)];

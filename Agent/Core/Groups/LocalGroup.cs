@@ -172,7 +172,7 @@ internal sealed class LocalGroup(string name)
 
     public LocalMigration Migration { get; } = new();
 
-    public GroupEntry Report => new(Name, ReportedState, ReportedOrder.Term, ReportedOrder.Number, ReportedFailures)
+    public GroupEntry Report => new(Name, ReportedState, ReportedOrder.Term, ReportedOrder.Number, Failures.Count)
     {
         Hash = Idle ? 0 : ReportedHash,
         Proven = ProvenCount is null && !HasGaps ? 0 : ProvenHash,
@@ -204,15 +204,7 @@ internal sealed class LocalGroup(string name)
     /// <summary>The change that is under way or blocked.</summary>
     private GroupChange? Change => (Phase as Changing)?.Change ?? (Phase as Blocked)?.Interrupted;
 
-    /// <summary>A coordinator of 0.1.0 does not read conditions, but it avoids a node that has failed.</summary>
-    private int ReportedFailures => Eligibility.State == EligibilityState.Faulted || (Eligibility.RulesOut && Idle)
-        ? Math.Max(Failures.Count, Failures.Threshold)
-        : Failures.Count;
-
-    /// <summary>
-    /// An older agent would start the whole group in a failback, with the resource that fails. Every coordinator that appends postpones
-    /// a failback while the owner's conditions are pending.
-    /// </summary>
+    /// <summary>While an append fails, no failback may move the group. A coordinator postpones one for pending conditions.</summary>
     private Eligibility ReportedEligibility =>
         Established.FailedAppend is null || Eligibility.RulesOut ? Eligibility : Eligibility with { State = EligibilityState.Pending };
 

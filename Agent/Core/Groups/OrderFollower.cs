@@ -37,19 +37,6 @@ internal sealed class OrderFollower(
         return all;
     }
 
-    /// <summary>
-    /// A coordinator of 0.1.0 never orders appended resources. It orders the group kept, and expects the node to have stopped it for the
-    /// revision.
-    /// </summary>
-    public void RestartUnextended(ImmutableArray<Order> orders)
-    {
-        foreach (var order in orders)
-        {
-            if (order.Target == cluster.Self && order.Hash == 0 && groups.Find(order.Group) is { } group && groups.IsIncomplete(group))
-                control.Stop(group, StopReason.Revision);
-        }
-    }
-
     private static bool IsNewer(ulong term, uint number, (ulong Term, uint Number) obeyed) =>
         term > obeyed.Term || (term == obeyed.Term && number > obeyed.Number);
 
@@ -70,7 +57,7 @@ internal sealed class OrderFollower(
             case GroupState.Stopped or GroupState.Failed or GroupState.Starting when hasLease && cluster.Group(group.Name) is { } declared:
                 // In the coordinator's revision, the same name may stand for other resources.
                 return GroupHash.Of(declared.Resources) == hash && MayResume(group, declared, context) && clones.MakeRoom(group.Name)
-                    && control.TryStart(group, FirstStep(group, declared, context), leaseEnd);
+                    && control.TryStart(group, FirstStep(group, declared), leaseEnd);
             default:
                 return false;
         }
@@ -84,13 +71,12 @@ internal sealed class OrderFollower(
     }
 
     /// <summary>What a start order starts. The coordinator appends the rest, whose failure then stops nothing.</summary>
-    private static Group FirstStep(LocalGroup group, Group declared, OrderContext context)
+    private static Group FirstStep(LocalGroup group, Group declared)
     {
         if (group.ResumesUnedited)
             return declared with { Resources = group.Resources };
         // A service that was left running must stay part of the group.
-        return context.CoordinatorAppends && group.ProvenCount is { } count
-            && (group.Idle || declared.Resources.Skip(count).All(resource => resource.EndsWithLease))
+        return group.ProvenCount is { } count && (group.Idle || declared.Resources.Skip(count).All(resource => resource.EndsWithLease))
             ? declared with { Resources = [.. declared.Resources.Take(count)] }
             : declared;
     }

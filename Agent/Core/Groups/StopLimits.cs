@@ -20,7 +20,7 @@ internal sealed class StopLimits(ClusterConfig cluster, LocalNode self, PeerTabl
         if (services.Count == 0 || (hasThisRevision && !services.Exists(DependsOnNode)))
             return declared;
         var reported = ReportedBy(node);
-        // An older agent reports nothing, and a report is lost with this agent's restart. Such a node has the others' units.
+        // An agent of 0.7.0 reports nothing, and a report is lost with this agent's restart. Such a node has the others' units.
         if (reported == TimeSpan.Zero && services.Exists(DependsOnNode))
             reported = LongestReported();
         return Longer(reported, declared);

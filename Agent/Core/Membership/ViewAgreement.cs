@@ -206,7 +206,7 @@ internal sealed class ViewAgreement
         Accept(view);
     }
 
-    /// <summary>Ranks may differ, and a coordinator before 0.5.0 raises its term only when a member has left its view.</summary>
+    /// <summary>Ranks may differ, and a coordinator need not raise its term before a member has left its view.</summary>
     private bool MayLackProposer(NodeSet partition) =>
         (Accepted.Id.Term < _requiredTerm || (!_peers.AllHave(_cluster.Revision, partition) && !IsInstalled(partition)))
         && EveryoneSees(partition) && _quorum.Quorate(partition);

@@ -51,8 +51,8 @@ public enum AttributeAccess
 
     Current,
 
-    /// <summary>Some member's agent keeps no attributes.</summary>
-    OlderAgent,
+    /// <summary>Some member's heartbeat has no attributes, as when its revision has no coordinated clone.</summary>
+    MemberWithoutEntry,
 
     /// <summary>An absent voter may have a later table than any member.</summary>
     Unconfirmed,

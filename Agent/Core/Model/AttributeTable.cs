@@ -23,7 +23,7 @@ public enum AttributeScope
 /// <param name="Node">Empty for the scopes without one.</param>
 public sealed record AttributeKey(AttributeScope Scope, string Node, string Name)
 {
-    /// <summary>Begins the names of the cluster's own records. Older agents keep them as ordinary attributes.</summary>
+    /// <summary>Begins the names of the cluster's own records.</summary>
     internal const string ReservedPrefix = "#cp-";
 
     internal bool EndsWithNode => Scope is AttributeScope.Transient or AttributeScope.Copy;

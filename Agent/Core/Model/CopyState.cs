@@ -27,7 +27,7 @@ public sealed record CopyState(CopyRole Role, bool Failed = false, CopyAction Wa
 {
     public static readonly CopyState Stopped = new(CopyRole.Stopped);
 
-    /// <value>Further words about the copy's data, which agents older than 0.5.0 skip.</value>
+    /// <value>Further words about the copy's data.</value>
     public string? Facts { get; init; }
 
     public static CopyState In(AttributeTable table, string clone, string node) =>

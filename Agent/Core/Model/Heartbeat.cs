@@ -70,7 +70,7 @@ public sealed record Heartbeat
     /// <summary>Nothing on the sender rests on a lease, and it uses no grant for this packet or an earlier one.</summary>
     public bool LeaseReleased { get; init; }
 
-    /// <summary>The sender ends a grant among <see cref="OpenGrants"/> when its holder releases the lease. Older agents do not.</summary>
+    /// <summary>The sender ends a grant among <see cref="OpenGrants"/> when its holder releases the lease. Only 0.7.0 reads it.</summary>
     public bool AcceptsRelease { get; init; }
 
     public ImmutableArray<GroupEntry> Groups { get; init; } = [];
@@ -81,7 +81,7 @@ public sealed record Heartbeat
     /// <summary>The longest grant that the sender ever gave, if that is longer than the one for <see cref="Lease"/>; else zero.</summary>
     public TimeSpan LongestGrant { get; init; }
 
-    /// <summary>The time that the sender allows for the stop of its slowest group. Zero without services, and from older agents.</summary>
+    /// <summary>The time that the sender allows for the stop of its slowest group. Zero without services, and from 0.7.0.</summary>
     public TimeSpan LongestStop { get; init; }
 
     public ImmutableArray<MoveEntry> Moves { get; init; } = [];
@@ -94,13 +94,13 @@ public sealed record Heartbeat
     /// <summary>See <see cref="NodeStart.Boot"/>.</summary>
     public uint Boot { get; init; }
 
-    /// <summary>One for each replicated disk that the sender knows, by name. Older agents send none.</summary>
+    /// <summary>One for each replicated disk that the sender knows, by name.</summary>
     public ImmutableArray<ReplicaEntry> Replicas { get; init; } = [];
 
-    /// <summary>Null in a cluster that has never had a coordinated clone, and from older agents.</summary>
+    /// <summary>Null in a cluster that has never had a coordinated clone.</summary>
     public AttributeEntry? Attributes { get; init; }
 
-    /// <summary>The sender's watchdog records of the nodes outside its accepted view, by name. Older agents send none.</summary>
+    /// <summary>The sender's watchdog records of the nodes outside its accepted view, by name.</summary>
     public ImmutableArray<WatchdogEntry> Watchdogs { get; init; } = [];
 
     /// <summary>Nodes that the packet names and the roster lacked when it was read. Never written.</summary>

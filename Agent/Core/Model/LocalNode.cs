@@ -15,7 +15,7 @@ internal sealed class LocalNode(NodeStart start, Instant started)
     /// <summary>See <see cref="Dismissal"/>.</summary>
     public bool Dismissed { get; set; }
 
-    /// <summary>No group is placed here. A dismissed node reports this too, so that older coordinators pass it over.</summary>
+    /// <summary>No group is placed here. A dismissed node reports this too, so that a coordinator passes it over.</summary>
     public bool Standby => StandbyRequested || Dismissed;
 
     /// <inheritdoc cref="Heartbeat.LongestStop"/>

@@ -24,10 +24,10 @@ public sealed record NodeHandover
     /// <value>Includes a standby that a failure caused, which is not on disk.</value>
     public bool Standby { get; init; }
 
-    /// <value>The last ping result, without which the node would lose its groups. Null from older agents.</value>
+    /// <value>The last ping result, without which the node would lose its groups.</value>
     public PingScoreChanged? Ping { get; init; }
 
-    /// <value>The watchdog timeout on which peers may rely while the old lease lasts. Zero: none, or an older agent.</value>
+    /// <value>The watchdog timeout on which peers may rely while the old lease lasts. Zero: none.</value>
     public TimeSpan Watchdog { get; init; }
 
     /// <value>By node: when the grants to it expire.</value>
@@ -39,7 +39,7 @@ public sealed record NodeHandover
 
     public required IReadOnlyList<GroupHandover> Groups { get; init; }
 
-    /// <value>They may be newer than those on disk. Missing from 0.5.0 and earlier.</value>
+    /// <value>They may be newer than those on disk.</value>
     public IReadOnlyList<ServedYield>? Yields { get; init; }
 
     /// <value>Operators' moves: the target of each group.</value>
@@ -52,7 +52,7 @@ public sealed record NodeHandover
 public sealed record PeerHandover(
     string Node, byte[] Packet, [property: JsonPropertyName("heardAt")] Instant ReceivedAt, Instant EchoedSentAt)
 {
-    /// <value>Bit i: the peer's packets arrive on path i. 0 from 0.4.0 and earlier.</value>
+    /// <value>Bit i: the peer's packets arrive on path i.</value>
     public byte PathsIn { get; init; }
 
     /// <value>Bit i: the peer receives this node's packets on path i.</value>
@@ -66,9 +66,7 @@ public sealed record GroupHandover(string Group, GroupState State, uint Attempt,
     /// <value>Holds until the new process has looked at the conditions itself.</value>
     public Eligibility Eligibility { get; init; }
 
-    /// <value>
-    /// What runs; null if the group is idle. 0.4.0 sets it only where it differs from the declaration, and earlier agents do not know it.
-    /// </value>
+    /// <value>What runs; null if the group is idle.</value>
     [JsonIgnore]
     public Group? RunsAs { get; init; }
 

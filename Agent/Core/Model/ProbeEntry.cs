@@ -3,7 +3,7 @@ namespace ClusterPortal.Agent.Core.Model;
 /// <summary>The numbers are those of the wire format.</summary>
 public enum ProbeState
 {
-    /// <summary>The sender does not probe the group: it is no candidate, or an older agent.</summary>
+    /// <summary>The sender does not probe the group, as when it is no candidate.</summary>
     None,
 
     /// <summary>Its last probe began after it had learnt of the round.</summary>

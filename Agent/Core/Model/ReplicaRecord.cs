@@ -3,7 +3,7 @@ namespace ClusterPortal.Agent.Core.Model;
 /// <summary>Which copies of a replicated disk have every acknowledged write. Of two records, the later one replaces the other.</summary>
 /// <param name="Disk">The DRBD resource's name, which outlives the renaming of groups and resources.</param>
 /// <param name="Term">Of the view in which it was written; 0: the node has no record.</param>
-/// <param name="Current">Node names in ordinal order. Empty while older agents keep the cluster from tracking the copies.</param>
+/// <param name="Current">Node names in ordinal order. Empty while a peer without the record keeps the copies from being tracked.</param>
 public sealed record ReplicaRecord(string Disk, ulong Term, ulong Number, string Writer, IReadOnlyList<string> Current)
 {
     public static ReplicaRecord None(string disk) => new(disk, 0, 0, "", []);

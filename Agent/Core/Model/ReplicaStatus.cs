@@ -8,8 +8,8 @@ public enum ReplicaObstacle
     /// <summary>No view with a majority of the votes is installed.</summary>
     NoMajority,
 
-    /// <summary>Some node's agent keeps no records, so the driver must apply the rule of 0.2.0.</summary>
-    OlderAgent,
+    /// <summary>Some peer's heartbeat has no entry for the record, so the driver must decide from the peers' reports.</summary>
+    PeerWithoutEntry,
 
     /// <summary>Another member holds the primary role.</summary>
     PrimaryElsewhere,

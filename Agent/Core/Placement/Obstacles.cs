@@ -38,7 +38,7 @@ internal static class Obstacles
         Add(group.BarredByCopies.Contains(node), ObstacleKind.CopyElsewhere);
         Add(group.FailCounts.Contains(GroupEntry.StoppedByFailure), ObstacleKind.StoppedByFailure);
         var failures = group.FailCount(node);
-        if (!ruledOut) // such a node reports failures that it has not had, for the sake of older coordinators
+        if (!ruledOut) // under 0.7.0, such a node reports failures that it has not had
             Add(failures >= Backoff.Threshold(declared) && failures != GroupEntry.StoppedByFailure, ObstacleKind.Failed);
         return found;
 

@@ -70,7 +70,7 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     /// <value>The node on which it served until something other than an order interrupted it; -1: none.</value>
     public int FormerOwner { get; init; } = -1;
 
-    /// <value>The owner was ordered to start in spite of its failures. An agent of 0.1.0 keeps reporting them.</value>
+    /// <value>The owner was ordered to start in spite of its failures.</value>
     public bool OwnerIsRetry { get; init; }
 
     /// <value>Besides the owner, another node is stopping it or is blocked.</value>

@@ -11,7 +11,7 @@ internal sealed class CloneControl(LocalCopy copy)
 {
     private static CancellationToken None => CancellationToken.None;
 
-    /// <value>A primary with an older agent counts on the topology's time for the end of a standby that is cut off.</value>
+    /// <value>A primary under 0.7.0 counts on the topology's time for the end of a standby that is cut off.</value>
     private TimeSpan StopTimeout => copy is { Session.IsOnline: false, Host.Database: IDiskDatabase }
         ? copy.Host.DeclaredStopTimeout
         : TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs);

@@ -17,7 +17,7 @@ internal sealed class AttributeWriter(
     /// <summary>Only in an installed view that this node coordinates. Returns when it has to be called again.</summary>
     public Instant Advance(AttributeRegister register, bool isCommitted, AttributeRequest? own)
     {
-        if (!register.IsOfThisView && register.HasReadLatest && !register.HasOlderMember
+        if (!register.IsOfThisView && register.HasReadLatest && !register.HasMemberWithoutEntry
             && register.Read() is { Table: { } latest } record && record.Term < views.Accepted.Id.Term)
             register.Write(ForThisView(latest));
         if (!isCommitted || step.Now < _nextWrite)

@@ -87,12 +87,13 @@ internal sealed class Attributes(
     /// <summary>An obstacle counts after a deadtime: a new view, or a first use, looks like one for a moment.</summary>
     private AttributeAccess Access(bool hasLease, bool hasCommitted)
     {
-        var isBlocked = hasLease && views.Installed && (register.HasOlderMember || !register.HasReadLatest);
+        var isBlocked = hasLease && views.Installed && (register.HasMemberWithoutEntry || !register.HasReadLatest);
         _obstacleCountsAt = isBlocked ? Instant.Min(_obstacleCountsAt, step.Now + cluster.Deadtime) : Instant.Never;
-        return !hasLease ? AttributeAccess.NoQuorum
-            : _obstacleCountsAt <= step.Now ? register.HasOlderMember ? AttributeAccess.OlderAgent : AttributeAccess.Unconfirmed
-            : hasCommitted || _status.Access == AttributeAccess.Current ? AttributeAccess.Current
-            : AttributeAccess.Joining;
+        if (!hasLease)
+            return AttributeAccess.NoQuorum;
+        if (_obstacleCountsAt <= step.Now)
+            return register.HasMemberWithoutEntry ? AttributeAccess.MemberWithoutEntry : AttributeAccess.Unconfirmed;
+        return hasCommitted || _status.Access == AttributeAccess.Current ? AttributeAccess.Current : AttributeAccess.Joining;
     }
 
     private void Report(AttributeAccess access, AttributeTable table)

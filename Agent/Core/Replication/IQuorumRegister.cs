@@ -15,5 +15,5 @@ internal interface IQuorumRegister
 
     bool IsCommitted { get; }
 
-    bool HasOlderMember { get; }
+    bool HasMemberWithoutEntry { get; }
 }

@@ -120,7 +120,7 @@ internal sealed class LocalReplica(StepContext step, ClusterConfig cluster, Peer
         var hasRead = (AreMembers(disk.Nodes) && (State.Primary || record.Current.Count == 0))
             || (record.Current.Count > 0 && IsReliable(record));
         if (State.InSync && IsFresh && mayWrite && hasRead && record.Match(State) == DataMatch.Held)
-            Write(disk, register.HasOlderAgent ? [] : disk.Nodes, DataFor(disk, disk.Nodes, record));
+            Write(disk, register.HasPeerWithoutEntry ? [] : disk.Nodes, DataFor(disk, disk.Nodes, record));
         return IsPrimaryElsewhere(disk) ? ReplicaObstacle.PrimaryElsewhere : ReplicaObstacle.None;
     }
 
@@ -134,11 +134,11 @@ internal sealed class LocalReplica(StepContext step, ClusterConfig cluster, Peer
             return ReplicaObstacle.OtherData;
         if (IsPrimaryElsewhere(disk))
             return ReplicaObstacle.PrimaryElsewhere;
-        if (register.HasOlderAgent)
+        if (register.HasPeerWithoutEntry)
         {
             if (record.Current.Count > 1)
                 Write(disk, [], data: null);
-            return ReplicaObstacle.OlderAgent;
+            return ReplicaObstacle.PeerWithoutEntry;
         }
 
         var current = disk.Nodes.Where(name => name == Self ? State.Local != DiskState.Unusable : IsCurrentPeer(name, record)).ToList();

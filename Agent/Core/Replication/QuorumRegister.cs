@@ -50,8 +50,8 @@ internal abstract class QuorumRegister<T>(
     public bool IsCommitted => IsOfThisView && Members(entry => IsSameWrite(entry.Record, Record)) == views.Accepted.Members
         && IsMajority(Members(entry => entry.Stored));
 
-    /// <summary>Whether some node's last heartbeat had no entry for this register.</summary>
-    public bool HasOlderAgent
+    /// <summary>Some node's last heartbeat had no entry for this register, as when its revision lacks the resource.</summary>
+    public bool HasPeerWithoutEntry
     {
         get
         {
@@ -65,7 +65,7 @@ internal abstract class QuorumRegister<T>(
         }
     }
 
-    public bool HasOlderMember => Members(_ => true) != views.Accepted.Members;
+    public bool HasMemberWithoutEntry => Members(_ => true) != views.Accepted.Members;
 
     protected ulong Term => views.Accepted.Id.Term;
 

@@ -59,7 +59,7 @@ internal sealed class Records(
     private RecordState StateOf(IQuorumRegister register) => register switch
     {
         _ when !views.Installed => RecordState.Unread,
-        { HasOlderMember: true } => RecordState.Committed, // such an agent lets nothing be committed
+        { HasMemberWithoutEntry: true } => RecordState.Committed, // such a member lets nothing be committed
         { IsEmpty: true, HasReadLatest: false } when MayHaveForgotten() => RecordState.Unread,
         { IsEmpty: true } or { IsCommitted: true } => RecordState.Committed,
         { HasReadLatest: true } => RecordState.Read,

@@ -25,7 +25,7 @@ public sealed class MemberEdit(
 
     /// <summary>
     /// The number of a revision that some member does not get now. Each side of a split has its own first member, and so its own numbers.
-    /// They are at least 2 apart, so an agent up to 0.4.0 accepts the higher revision although that is no successor of its own.
+    /// They are at least 2 apart, so the higher revision is never taken for the successor of the lower one.
     /// </summary>
     /// <param name="position">Of the first member that gets it, among all nodes.</param>
     public static long NumberApart(long highest, int position, int nodes)
