@@ -58,7 +58,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _loop = new(_state, LoopParts(), _vips, _health.Conditions);
         _revisions = new(Memory, _loop, _resources.LeftOvers, Director, _state.Disk, Observer, Follow, log);
         Replacement = new(host.State.Path, host.IncarnationText, _loop, new(_state.Disk, _revisions, Events, Memory, _state.CoreWriter),
-            _state.Board, _resources.Programs, _vips, Events, _disk, log);
+            _state.Board, _resources.Programs, _vips, Events, _disk);
         Shutdown = new(_loop, _revisions, _resources.LeftOvers, _resources.Programs, _state.Board, host.Time);
 
         // The ways in: the control socket, other members, monitoring and the portal.
@@ -105,7 +105,10 @@ internal sealed class AgentDaemon : IAsyncDisposable
     /// <param name="handover">From the process whose place this one takes.</param>
     public void Start(AgentHandover? handover = null)
     {
-        _revisions.Start(handover);
+        var upgrade = new StateUpgrade(_state.Host.State, Memory, _vips.New.Accepted, _state.Disk);
+        upgrade.AcceptDeclaredVips();
+        _revisions.Start(handover); // may read the lost edits again
+        upgrade.ListReplacedRevision();
         _inspection.Machine.Start();
         _disk.Works = Replacement.RejoinIfWithdrawn;
         _disk.Start();

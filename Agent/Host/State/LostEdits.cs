@@ -1,4 +1,3 @@
-using System.Globalization;
 using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.Platform.Storage;
 using ClusterPortal.Shared.Contracts;
@@ -17,22 +16,21 @@ public sealed class LostEdits(StandaloneState state)
 
     private string ListFile => Path.Combine(state.Folder, "lost.json");
 
-    /// <summary>Agents up to 0.4.0 store one number here.</summary>
-    private string NumberFile => Path.Combine(state.Folder, "replaced");
+    public void Load() => Access(() => _all = AtomicFile.ReadJson(ListFile, StateJson.Default.LostEditArray).Value ?? []);
 
-    public void Load() => Access(() =>
+    /// <exception cref="IOException">It could not be stored. This process reports it all the same.</exception>
+    public void Add(LostEdit lost)
     {
-        _all = AtomicFile.ReadJson(ListFile, StateJson.Default.LostEditArray).Value ?? [];
-        if (_all is [] && long.TryParse(AtomicFile.ReadText(NumberFile), CultureInfo.InvariantCulture, out var number))
-            _all = [new(number, "", [])];
-    });
+        lock (_lock)
+            Store([.. _all.Where(other => other.Number != lost.Number).Append(lost).TakeLast(StandaloneState.KeptRevisions)]);
+    }
 
     /// <summary>Records what the winner lacks of the displaced revision, if anything.</summary>
     public void Note(RevisionEnvelope displaced, RevisionEnvelope winner) => Access(() =>
     {
         if (LostEdit.Of(displaced, winner, state.Earlier()) is not { } lost)
             return;
-        Store([.. _all.Where(other => other.Number != lost.Number).Append(lost).TakeLast(StandaloneState.KeptRevisions)]);
+        Add(lost);
         AtomicFile.WriteJson(state.LostFileOf(lost.Number), displaced, ContractJson.Default.RevisionEnvelope);
     });
 
@@ -56,7 +54,6 @@ public sealed class LostEdits(StandaloneState state)
         var settled = _all.Except(all).ToList();
         _all = all;
         AtomicFile.WriteJson(ListFile, all, StateJson.Default.LostEditArray);
-        File.Delete(NumberFile);
         settled.ForEach(lost => File.Delete(state.LostFileOf(lost.Number)));
     }
 

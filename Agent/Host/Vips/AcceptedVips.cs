@@ -17,15 +17,16 @@ internal sealed class AcceptedVips
     private bool _stored;
     private bool _storing;
 
-    public AcceptedVips(StateDirectory state, AgentMemory memory, Worker disk)
+    public AcceptedVips(StateDirectory state, Worker disk)
     {
         (_state, _disk) = (state, disk);
         var stored = state.ReadAcceptedVips();
         _stored = stored is not null;
-        // A member without the file comes from an earlier release, which served whatever was declared.
-        _addresses = stored is not null ? [.. stored.Select(text => IPAddress.TryParse(text, out var address) ? address : IPAddress.None)]
-            : memory is { Core: not null, Topology: { } topology } ? Declared(topology) : [];
+        StartedWithoutFile = stored is null;
+        _addresses = [.. (stored ?? []).Select(text => IPAddress.TryParse(text, out var address) ? address : IPAddress.None)];
     }
+
+    public bool StartedWithoutFile { get; }
 
     public static HashSet<IPAddress> Declared(ClusterTopology topology) =>
         [.. topology.Groups.SelectMany(group => group.Resources.OfType<IpResource>()).Select(vip => IPAddress.Parse(vip.Address))];

@@ -17,10 +17,9 @@ internal sealed class VipsPart : IReportSource, IDisposable
         Keeper = new(kernel, state.Lease, state.Events, state.Log<AddressKeeper>());
         _claim = host.FilterClaim;
         _state = state;
-        Kernel = new(kernel.Gate, state.Log<KernelFilter>()) { Claim = _claim };
-        Inheritance = new(Kernel, kernel, Keeper);
+        Inheritance = new(new KernelFilter(kernel.Gate, state.Log<KernelFilter>()) { Claim = _claim }, kernel, Keeper);
         Filter = new(Inheritance, state.Lease, state.Events);
-        var accepted = new AcceptedVips(host.State, state.Memory, state.Disk);
+        var accepted = new AcceptedVips(host.State, state.Disk);
         Pair = new(state, Keeper, accepted);
         Delivery = new(state, Keeper);
         New = new(state.Node, kernel, Keeper, accepted, state.Conditions.RaiseSoon)
@@ -40,8 +39,6 @@ internal sealed class VipsPart : IReportSource, IDisposable
     }
 
     public AddressKeeper Keeper { get; }
-
-    public KernelFilter Kernel { get; }
 
     public Inheritance Inheritance { get; }
 

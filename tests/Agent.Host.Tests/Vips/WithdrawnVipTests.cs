@@ -30,7 +30,7 @@ public sealed class WithdrawnVipTests
         using var keeper = new AddressKeeper(kernel, new LeaseClock(), events, NullLogger<AddressKeeper>.Instance);
         using var disk = new Worker("disk");
         var state = StateDirectory.Open(folder["a"]);
-        var accepted = new AcceptedVips(state, new AgentMemory(state, new Samples().Identity(), events), disk);
+        var accepted = new AcceptedVips(state, disk);
         using var vips = new NewVips("a", kernel, keeper, accepted, () => { });
 
         vips.Follow(With(new IpResource { Name = "typo", Address = $"{Gateway}", PrefixLength = 24, Interface = "eth0" }));
