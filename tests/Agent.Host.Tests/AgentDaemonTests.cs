@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Host.Daemon;
 using ClusterPortal.Agent.Host.Daemon.Succession;
 using ClusterPortal.Agent.Host.Inspection.Readiness;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Linux;
@@ -76,7 +77,7 @@ public sealed class AgentDaemonTests : IDisposable
     }
 
     [Fact]
-    public async Task No_vip_is_left_unfiltered_for_an_older_version()
+    public async Task A_program_that_would_not_renew_the_filter_does_not_get_the_place()
     {
         using var kernel = new MemoryKernel(TimeProvider.System, Link(1));
         await using var daemon = Daemon(State(new ClusterTopology
@@ -89,12 +90,13 @@ public sealed class AgentDaemonTests : IDisposable
         daemon.Start();
         Wait.Until(() => kernel.Answers(Address(1)));
 
-        Assert.True(daemon.Replacement.GivePlace(new("take-over")).Ok);
+        Assert.Contains("too old", daemon.Replacement.AskedForPlace(new("take-over")).Error, StringComparison.Ordinal);
+        Assert.True(kernel.Answers(Address(1)));
+
+        Assert.True(daemon.Replacement.GivePlace().Ok);
+        RealTime.Lower();
         Assert.False(daemon.Replacement.TryKeepPlace());
         Assert.Contains("stopping", daemon.Replacement.Restart().Error, StringComparison.Ordinal);
-        Assert.False(kernel.Answers(Address(1)));
-        kernel.Addresses.Set(new InterfaceAddress("eth1", Address(1), 32), null); // as the older version does
-        Assert.True(kernel.Answers(Address(1)));
     }
 
     /// <summary>The portal stays connected during a shutdown. A loop started then would arm the watchdog just before the exit.</summary>

@@ -18,7 +18,6 @@ namespace ClusterPortal.Agent.Host.Tests;
 public sealed class RevisionAtRestartTests : IDisposable
 {
     private const string Current = "handover";
-    private const string Released = "handover of 0.4.0";
     private const string Crash = "crash";
 
     private static readonly IpResource Vip = new() { Name = "vip", Address = "10.0.1.50", PrefixLength = 8, Interface = "eth1" };
@@ -48,7 +47,6 @@ public sealed class RevisionAtRestartTests : IDisposable
     [InlineData(Current, "web", "10.0.1.50", 8, "eth2")]
     [InlineData(Current, "web", "10.0.1.51", 8, "eth1")]
     [InlineData(Current, "www", "10.0.1.51", 8, "eth1")]
-    [InlineData(Released, "web", "10.0.1.50", 24, "eth1")]
     [InlineData(Crash, "web", "10.0.1.50", 24, "eth1")]
     public async Task The_kernel_gets_the_edited_vip(string end, string group, string address, int prefix, string device)
     {
@@ -59,12 +57,10 @@ public sealed class RevisionAtRestartTests : IDisposable
         Assert.Equal($"{address}/{prefix} {device}", Addresses);
     }
 
-    [Theory]
-    [InlineData(Current)]
-    [InlineData(Released)]
-    public async Task Nothing_restarts_without_a_new_revision(string end)
+    [Fact]
+    public async Task Nothing_restarts_without_a_new_revision()
     {
-        await using var next = await RestartAsync(end, Topology("web", Vip, App("a")), after: null);
+        await using var next = await RestartAsync(Current, Topology("web", Vip, App("a")), after: null);
 
         WaitForStart(next, "web");
         Assert.Equal("+a", Calls);
@@ -93,10 +89,6 @@ public sealed class RevisionAtRestartTests : IDisposable
 
     [RootFact]
     public Task After_a_crash_an_unedited_service_keeps_running() => AssertRecordedServiceAsync(Crash, prefix: 8, "+a");
-
-    [RootFact]
-    public Task After_an_older_agent_a_service_restarts_with_its_edited_vip() =>
-        AssertRecordedServiceAsync(Released, prefix: 24, "+a -a +a");
 
     [RootFact]
     public async Task A_node_that_the_revision_removes_stops_its_services()
@@ -163,8 +155,6 @@ public sealed class RevisionAtRestartTests : IDisposable
         var handover = await RunAndHandOverAsync(state);
         if (after is not null)
             state.WriteRevision(_samples.Revision(2, first.Hash, after));
-        if (end == Released && handover.Node is { } node)
-            handover = handover with { Node = node with { Groups = [.. node.Groups.Select(group => group with { RunsAs = null })] } };
         var next = Daemon(state, incarnation: 2);
         next.Start(end == Crash ? null : handover);
         return next;
@@ -177,7 +167,7 @@ public sealed class RevisionAtRestartTests : IDisposable
         WaitForStart(daemon, "web");
         var records = new StartedResources(StartedResources.FolderOf(_identity.AgentId));
         Wait.Until(() => records.ReadRuns().Count == records.Read().Count);
-        var answer = daemon.Replacement.GivePlace(new("take-over") { ReplacesFilter = true, ResumesUnedited = true });
+        var answer = daemon.Replacement.GivePlace();
         RealTime.Lower();
         Assert.True(answer.Ok, answer.Error);
         return JsonSerializer.Deserialize(answer.Text!, HandoverJson.Default.AgentHandover)!;

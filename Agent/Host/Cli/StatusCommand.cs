@@ -28,8 +28,7 @@ internal static class StatusCommand
         for (string? shown = null; parsed.GetValue(Flags.Watch); await Task.Delay(Interval, time, cancel))
             shown = Refresh(parsed, shown);
         var isHealthy = ControlCommands.Show(WithLastMove(await ReadSettledAsync(parsed, time, cancel), parsed)).Healthy;
-        return !parsed.GetValue(Flags.CheckHealth) || (isHealthy ?? throw new AgentException(
-            "The running agent is too old for --check. Run: clusterportal-agent restart")) ? ExitCodes.Ok : (int)ExitCode.Unhealthy;
+        return !parsed.GetValue(Flags.CheckHealth) || isHealthy == true ? ExitCodes.Ok : (int)ExitCode.Unhealthy;
     }
 
     private static async Task<PluginResult> ReadAsPluginAsync(ParseResult parsed, TimeProvider time, CancellationToken cancel)
@@ -42,7 +41,7 @@ internal static class StatusCommand
             var report = JsonNode.Parse((await ReadSettledAsync(parsed, time, cancel)).Text!)!;
             return report["verdict"].Deserialize(ContractJson.Default.Verdict) is { } verdict
                 ? PluginResult.Of(verdict)
-                : PluginResult.Unknown("The agent has no topology yet, or is older than 0.5.0.");
+                : PluginResult.Unknown("The agent has no topology yet.");
         }
         catch (Exception e) when (e is AgentException or IOException or UnauthorizedAccessException)
         {
@@ -77,7 +76,7 @@ internal static class StatusCommand
         }
         catch (AgentException)
         {
-            return status; // the node has no topology yet, or its agent is older
+            return status; // the node has no topology yet
         }
     }
 

@@ -51,8 +51,6 @@ internal sealed class LoopLifecycle(StatePart state, LoopParts parts, VipsPart v
 
         if (handover is null)
             _watchdog?.MayFeedUntil(LeaseClock.Now + LongestLoopStart);
-        else if (handover.Yields is null)
-            handover = handover with { Yields = [.. UnservedGroups.YieldsOfOlderAgent(handover, topology, state.Host.Time.GetUtcNow())] };
         parts.Keeper.Ownership.AllowFor(state.Memory.Core?.LongestGrant ?? TimeSpan.Zero);
         vips.Follow(topology);
         state.Loop.Current = _loop = new AgentLoop(parts with { Watchdog = _watchdog }, new NodeStart

@@ -9,20 +9,16 @@ using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
-using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Lets another process of this agent take over from this one while the groups keep running.</summary>
-internal sealed partial class Replacement(
+internal sealed class Replacement(
     string stateDirectory, string incarnation, LoopLifecycle loop, StateWriters writers, ReportBoard board,
-    ProgramRunner programs, VipsPart vips, EventLog events, DiskWatch disk, ILogger log)
+    ProgramRunner programs, VipsPart vips, EventLog events, DiskWatch disk)
 {
     /// <summary>For a group that is being started or stopped, and for a stand-in that comes up on a busy machine.</summary>
     private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(1);
-
-    /// <summary>Half of the time for which the next process waits for its answer.</summary>
-    private static readonly TimeSpan LongestRemoval = TimeSpan.FromSeconds(5);
 
     /// <summary>For the disk and for groups in transition together. The next process waits ten seconds for its answer.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(7);
@@ -92,33 +88,32 @@ internal sealed partial class Replacement(
     }
 
     // What the next process would find of such a group is not known.
-    private string Unsettled(bool resumesUnedited) =>
-        board.Latest?.Groups.FirstOrDefault(g => g.State is GroupState.Blocked) is { } blocked
+    private string Unsettled() => board.Latest?.Groups.FirstOrDefault(g => g.State is GroupState.Blocked) is { } blocked
         ? $"The group {blocked.Group} is blocked here: {blocked.Error}. Fix the cause first, then run cleanup."
-        : !resumesUnedited
-            && board.Latest?.Groups.Any(g => g is { State: GroupState.Started, RunsUpTo: not null } or { DeferredEdit: not null }) == true
-            ? "A group runs here with other resources than the topology declares. See status, and complete or roll back that change."
         : StandIn.GroupIsBusy;
 
     public ControlResponse AskedForPlace(ControlRequest next)
     {
+        // Such a program would never renew this VIP filter, which would then block the VIPs. A stand-in's parent must not be refused.
+        if (!StandIn.Here && !next.ReplacesTcx)
+            return new ControlResponse(false, Error: $"The installed program is too old to take over. Install {PreviousRelease.Number}.");
         if (!StandIn.Here && LeaseClock.Now.Ticks > Volatile.Read(ref _replaceableUntil))
             return new ControlResponse(false,
                 Error: $"Another agent already runs on the state directory {stateDirectory}. Stop it first, or give another --state-dir.");
-        return GivePlace(next);
+        return GivePlace();
     }
 
-    public ControlResponse GivePlace(ControlRequest next)
+    public ControlResponse GivePlace()
     {
         lock (_place)
-            return _stopping ? Stopping : HandOver(next);
+            return _stopping ? Stopping : HandOver();
     }
 
-    private ControlResponse HandOver(ControlRequest next)
+    private ControlResponse HandOver()
     {
         StandIn.Rehearse();
         RealTime.TryRaise(RealTime.BelowTheLoop); // until the next process speaks nobody renews the lease
-        if (EndLoop(next.ResumesUnedited, out var handover) is { } refusal)
+        if (EndLoop(out var handover) is { } refusal)
         {
             RealTime.Lower();
             return new ControlResponse(false, Error: refusal);
@@ -126,13 +121,6 @@ internal sealed partial class Replacement(
 
         _given = true;
         loop.Current?.Dispose();
-        // An older version would never renew the filter, and its VIPs would stay blocked. It adds them again behind its own.
-        if (!next.ReplacesFilter && vips.Keeper.RemoveAll(LongestRemoval))
-            vips.Filter.Remove();
-        else if (!next.ReplacesFilter)
-            LogFilterStays();
-        if (!next.ReplacesTcx)
-            vips.Kernel.LeaveTcx();
         // This process lives a little longer, and would restore what the next one removes for a new revision.
         vips.Keeper.PassOn();
         programs.PassOn();
@@ -143,24 +131,20 @@ internal sealed partial class Replacement(
     }
 
     /// <summary>Null when the loop has ended and the writers are paused. Otherwise why not, and everything goes on.</summary>
-    private string? EndLoop(bool resumesUnedited, out NodeHandover? handover)
+    private string? EndLoop(out NodeHandover? handover)
     {
         handover = null;
         if (loop.Current is { Withdrawn: true })
             return "This node has left the cluster because of its disk. The agent restarts by itself when the disk works again.";
         for (var until = LeaseClock.Now + LongestWait; writers.TryPause(until + LongestPause);)
         {
-            if (loop.Current is not { } current || (handover = current.GivePlace(LongestPause, resumesUnedited)) is not null)
+            if (loop.Current is not { } current || (handover = current.GivePlace(LongestPause)) is not null)
                 return null;
             writers.Resume();
             if (LeaseClock.Now >= until)
-                return Unsettled(resumesUnedited);
+                return Unsettled();
         }
 
         return StandIn.DiskIsBusy;
     }
-
-    [LoggerMessage(LogLevel.Error,
-        "the VIPs could not be removed, so their filter stays and blocks them: remove it as docs/agent.md says")]
-    private partial void LogFilterStays();
 }

@@ -128,8 +128,8 @@ internal sealed partial class RevisionFollower(
     {
         var isNamed = topology.Nodes.Any(n => n.Name == memory.Identity.Node);
         var started = _handover?.Node?.Groups.Where(g => g.State is GroupState.Started).ToList() ?? [];
-        // A removed node gets no loop that could stop its groups. And an agent up to 0.4.0 leaves it to its revision to say what runs.
-        if (started.Exists(group => !isNamed || (group.RunsAs is null && !_handover!.Held(revision))))
+        // A removed node gets no loop that could stop its groups.
+        if (!isNamed && started.Count > 0)
         {
             LogNotResumed(revision.Number);
             (_handover, started) = (null, []);

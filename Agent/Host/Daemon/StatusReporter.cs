@@ -22,7 +22,7 @@ internal sealed class StatusReporter(StatePart state, AgentCounters agentCounter
 
     private string Incarnation => state.Host.IncarnationText;
 
-    /// <summary>The reports of the members that this node hears. Their agents may be too old to hide secrets.</summary>
+    /// <summary>The reports of the members that this node hears. A member may lack the revision that has a secret.</summary>
     public PeerReports Survey(RelayClient relay, IReadOnlyList<string>? skipped = null)
     {
         // A node that observes hears no heartbeats, but without a portal it can ask.

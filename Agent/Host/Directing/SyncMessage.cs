@@ -16,7 +16,7 @@ internal enum SyncMarkerKind : byte
     Begin = 2,
     End = 3,
 
-    /// <summary>Has the sender's name in place of a group. Agents before 0.4.0 ignore it.</summary>
+    /// <summary>Has the sender's name in place of a group.</summary>
     Hello = 4,
 }
 

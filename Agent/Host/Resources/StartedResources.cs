@@ -13,7 +13,7 @@ namespace ClusterPortal.Agent.Host.Resources;
 /// </summary>
 public sealed class StartedResources(string folder)
 {
-    /// <summary>Not .json, because older agents read every such file as a list of started services.</summary>
+    /// <summary>Not .json, because every such file is read as a list of started services.</summary>
     private const string RunSuffix = ".run";
 
     /// <summary>/run outlives the agent but, like the resources, not the boot; and a failover does not wait for a disk there.</summary>

@@ -151,16 +151,6 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done) =>
         _worker.Post(() => done(RemoveNow(addresses)));
 
-    /// <summary>Removes every address and waits for it, once the loop has ended. False: some may still be set.</summary>
-    public bool RemoveAll(TimeSpan longest)
-    {
-        List<InterfaceAddress> addresses = [.. _held.Keys];
-        var removed = new TaskCompletionSource<bool>();
-        Withdraw(addresses);
-        Remove(addresses, refusals => removed.SetResult(refusals.Count == 0));
-        return removed.Task.Wait(longest) && removed.Task.Result;
-    }
-
     /// <summary>Leaves the VIPs to the next process: they stay set, and are no longer restored or renewed. Does not wait.</summary>
     public void PassOn()
     {

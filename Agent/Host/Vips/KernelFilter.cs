@@ -43,9 +43,6 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
         return refusal;
     }
 
-    /// <inheritdoc cref="IGate.LeaveTcx"/>
-    public void LeaveTcx() => Try(gate.LeaveTcx);
-
     public void KeepAwake(bool isAdding) => _disobeyed |= Try(() => gate.KeepAwake(isAdding)) is not null;
 
     public void Stage(IReadOnlyList<IPAddress> addresses) => Try(() => gate.Stage(addresses));

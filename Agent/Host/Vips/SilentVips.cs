@@ -19,18 +19,8 @@ internal static class SilentVips
     {
         // Two adjacent VIPs share that prefix, and removing the first must not remove the second.
         const string Promote = $"net/ipv4/conf/{BgpRouting.AcceptDevice}/promote_secondaries";
-        // 0.3.0 kept the device up, and going down takes its IPv6 addresses.
-        var copies = kernel.Links.List().Any(link => link is { Name: BgpRouting.AcceptDevice, Up: true }) ? Copies(kernel) : [];
         kernel.Links.KeepDummy(BgpRouting.AcceptDevice, up: false);
-        kernel.Addresses.SetAll(copies);
         if (kernel.Settings.Read(Promote) == "0")
             kernel.Settings.Write(Promote, "1");
     }
-
-    private static List<AddressSetting> Copies(IKernel kernel) =>
-    [
-        .. from copy in kernel.Addresses.ListWithLifetimes()
-           where copy.Address is { Interface: BgpRouting.AcceptDevice, PrefixLength: 127 } && copy.Lifetime != TimeSpan.Zero
-           select new AddressSetting(copy.Address, copy.Lifetime) { NoPrefixRoute = true, Deprecated = copy.Lifetime is not null },
-    ];
 }

@@ -51,9 +51,6 @@ public interface IGate
 
     /// <summary>Leaves the filter as it is, to another process: this one repairs it no more.</summary>
     void Release();
-
-    /// <summary>For an agent before 0.7.0, after <see cref="Release"/>: tcx programs would keep blocking its VIPs.</summary>
-    void LeaveTcx();
 }
 
 /// <param name="Held">The VIPs that this node may hold, each with its interface; null or missing: the one in its network.</param>

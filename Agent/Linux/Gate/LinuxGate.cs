@@ -256,16 +256,6 @@ internal sealed class LinuxGate : IGate, IDisposable
         }
     }
 
-    public void LeaveTcx()
-    {
-        lock (_hostLock)
-        {
-            _attachments.AvoidTcx();
-            if (_layout.Vips.Count > 0)
-                _attachments.Follow(HostSurvey.Read(_route).Links, Homes(), _bpf);
-        }
-    }
-
     public void Dispose()
     {
         _anyOpen = false;

@@ -128,16 +128,6 @@ public sealed class LinuxGateNeighbourTests : IDisposable
         }
     }
 
-    [NeedsBench]
-    public void An_older_release_is_left_tc_filters_that_still_drop()
-    {
-        var gate = Installed();
-        gate.Release();
-        gate.LeaveTcx();
-        Assert.Equal(0, TcxTool.CountPrograms(Node, "eth0"));
-        AssertServedByEbpfAlone(false);
-    }
-
     public void Dispose() => _bench.Dispose();
 
     private LinuxGate Installed(bool tcx = true)

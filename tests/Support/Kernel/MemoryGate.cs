@@ -110,11 +110,6 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
             _released = true;
     }
 
-    public void LeaveTcx()
-    {
-        // This kernel has no eBPF.
-    }
-
     public void Tamper()
     {
         lock (_open)

@@ -114,7 +114,7 @@ internal sealed class MemberCommit
     private static bool Has(ClusterTopology topology, string node) => topology.Nodes.Any(one => one.Name == node);
 
     /// <summary>
-    /// Agents send to a removed node only while it votes, and up to 0.4.0 not at all, so this process passes the revision there itself.
+    /// Agents send to a removed node only while it votes, so this process passes the revision there itself.
     /// Otherwise the removed half of a pair would take the other for dead, and start its VIPs. The same holds for a former address.
     /// </summary>
     private List<string> Store(RevisionEnvelope next, ClusterTopology draft, List<Member> staying)

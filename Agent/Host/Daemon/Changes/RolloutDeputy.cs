@@ -13,7 +13,7 @@ internal sealed class RolloutDeputy(Members members, string driver, string self,
 {
     private static readonly TimeSpan AskEvery = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Gives the rollout to the first other member that takes it. Agents before 0.7.0 refuse.</summary>
+    /// <summary>Gives the rollout to the first other member that takes it.</summary>
     /// <param name="json">The same start, as the driver has got it.</param>
     public static void Appoint(Members members, string driver, RolloutStart start, string json)
     {

@@ -97,7 +97,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
         var result = own.Membership.Coordinator is { } coordinator && peers.Reports.Any(report => report.Node == coordinator)
             ? relay.Ask([coordinator], command).GetValueOrDefault(coordinator)?.Result
             : null;
-        // A coordinator that takes no relayed commands learns it from this node's heartbeats.
+        // A coordinator that does not answer learns it from this node's heartbeats.
         result ??= commands.ConfirmFenced(command);
         if (!result.Ok)
             return new ControlResponse(false, Error: result.Error);

@@ -30,7 +30,7 @@ internal sealed class CutOverCommands(
         ? Task.FromResult(CommandResult.Refused($"The agent of {memory.Identity.Node} has not joined the cluster yet."))
         : RunAsync(command.Step ?? "", () => CarryOut(command));
 
-    /// <summary>A portal names no operation if it only collects files, or is older than 0.6.0.</summary>
+    /// <summary>A portal names no operation if it only collects files.</summary>
     public Task<CommandResult> StepFromPortalAsync(AgentCommand command) =>
         Guid.TryParse(command.Target, out var operation) ? StepInTurnAsync(operation, command) : StepAsync(command);
 

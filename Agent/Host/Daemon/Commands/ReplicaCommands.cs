@@ -27,7 +27,7 @@ internal sealed class ReplicaCommands(string node, ReplicaWatch watch, StatusRep
         if (Polling.Until(() => watch.StatusOf(disk)?.Granted >= since, GrantWait, Interval))
             return new ControlResponse(true);
         var standing = watch.StatusOf(disk);
-        return standing?.Obstacle == ReplicaObstacle.OlderAgent
+        return standing?.Obstacle == ReplicaObstacle.PeerWithoutEntry
             ? WithoutRecord(request)
             : new ControlResponse(false, Error: $"{ReplicaProblems.Obstacle(disk.Declared, standing)}.");
     }
@@ -51,7 +51,7 @@ internal sealed class ReplicaCommands(string node, ReplicaWatch watch, StatusRep
             && !record.Excludes(node) && (record.Current.Count == 1 || (record.Writer == node && record != before[disk]));
     }
 
-    /// <summary>Beside older agents, or for a clone that names no DRBD resource.</summary>
+    /// <summary>Beside a peer that keeps no record, or for a clone that names no DRBD resource.</summary>
     private ControlResponse WithoutRecord(ControlRequest request)
     {
         var doubt = request.Verb == SoleCopy.UnverifiedVerb

@@ -54,7 +54,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     private Instant _reportAt = LeaseClock.Now;
     private Instant _reportedAt = LeaseClock.Now;
     private long _allocatedByReports;
-    private (TaskCompletionSource<NodeHandover> Given, bool ResumesUnedited)? _placeWanted;
+    private TaskCompletionSource<NodeHandover>? _placeWanted;
     private bool _nothingLeft;
     private bool _diskFails;
     private bool _filterIsComplete;
@@ -154,14 +154,13 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     /// Ends this loop between two steps and answers what another process needs to go on from there; null, and the loop goes on, when something is being
     /// started or stopped here all that time. From any thread.
     /// </summary>
-    /// <param name="resumesUnedited">The next process reads <see cref="GroupHandover.RunsAs"/>.</param>
-    public NodeHandover? GivePlace(TimeSpan longest, bool resumesUnedited)
+    public NodeHandover? GivePlace(TimeSpan longest)
     {
         var given = new TaskCompletionSource<NodeHandover>();
         _inbox.Post(() =>
         {
             _inputs.Enqueue(new RestartPlanned());
-            _placeWanted = (given, resumesUnedited);
+            _placeWanted = given;
         });
         if (given.Task.Wait(longest))
             return given.Task.Result;
@@ -255,11 +254,11 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
             Report(now);
         if (_nothingLeft && (!_paths.Owes || now >= _farewellUntil))
             _handedOver.Set(); // the last word is on its way
-        if (_placeWanted is { } wanted && _node.ReadyForRestart(now) && _node.HandOver(wanted.ResumesUnedited) is { } handover)
+        if (_placeWanted is { } wanted && _node.ReadyForRestart(now) && _node.HandOver() is { } handover)
         {
             _ending = true;
             _parts.Kernel.Gate.Release(); // else this process would undo what the next one installs
-            wanted.Given.SetResult(handover);
+            wanted.SetResult(handover);
         }
 
         // Each turn anew: a loop that hangs lets the machine be reset.

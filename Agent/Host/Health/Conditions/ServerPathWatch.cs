@@ -35,7 +35,7 @@ internal sealed class ServerPathWatch(string node, RelayClient relay, IBalancer 
     {
         var present = others.Intersect(up, StringComparer.Ordinal).ToList();
 
-        // An older agent never yields, so the group could go to one that is cut off too.
+        // The group could go to a director that has not answered, and is cut off too.
         if (present.Exists(other => answers.GetValueOrDefault(other)?.ReachesServers is null))
             return OtherDirectors.Unknown;
         var reaching = present.FindAll(other => answers[other].ReachesServers!.Contains(group, StringComparer.Ordinal));

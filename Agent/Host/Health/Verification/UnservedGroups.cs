@@ -28,13 +28,6 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     /// <value>The groups of which this node reaches a real server.</value>
     public Func<IReadOnlyList<string>> ReachesServers { get; init; } = () => [];
 
-    /// <summary>Agents up to 0.5.0 hand over only the weight of a mark. With a routed or cloud VIP that may have another cause.</summary>
-    public static IEnumerable<ServedYield> YieldsOfOlderAgent(NodeHandover handover, ClusterTopology topology, DateTimeOffset now) =>
-        from declared in Watched(topology)
-        where !declared.DeliveredVips().Any() && handover.Groups.Any(one => one.Group == declared.Name && one.Eligibility.IsLastResort)
-        let mark = ServedYield.MarkOf(declared.Name, $"it yielded the group before its agent was upgraded")
-        select new ServedYield(declared.Name, Boot: 0, Instant.Past, Mark: mark with { Since = now });
-
     public void Follow(ClusterTopology topology)
     {
         lock (_lock)

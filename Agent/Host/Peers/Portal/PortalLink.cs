@@ -122,10 +122,10 @@ public sealed partial class PortalLink(
         // A backlog of events is read from the disk. If that hangs, a lost connection must still be made again.
         var token = lost.Token;
         var relating = duties.Signals is { } signals ? PortalClock.RelateAsync(connection, signals, time, token) : Task.CompletedTask;
-        var reporting = ReportAsync(connection, pacer, welcome.TakesWatch, token);
+        var reporting = ReportAsync(connection, pacer, token);
         var first = await Task.WhenAny(reporting, Task.Run(() => SendEventsAsync(connection, token), token));
         await lost.CancelAsync();
-        await relating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // an older portal lacks that call
+        await relating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // it ends with the connection
         await first;
     }
 
@@ -151,12 +151,12 @@ public sealed partial class PortalLink(
         duties.Judged(new Core.Model.PortalAccepted());
     }
 
-    private async Task ReportAsync(HubConnection connection, ReportPacer pacer, bool sendsWatch, CancellationToken cancellationToken)
+    private async Task ReportAsync(HubConnection connection, ReportPacer pacer, CancellationToken cancellationToken)
     {
         var (splitter, began, reportedAt) = (new ReportSplitter(), time.GetTimestamp(), time.GetTimestamp());
         while (true)
         {
-            var whole = sendsWatch ? duties.Status.Report() : duties.Status.Report().WithoutWatch();
+            var whole = duties.Status.Report();
             var turn = pacer.Next(whole, time.GetElapsedTime(began));
             if (turn is ReportTurn.Alive)
                 await Answered(connection.SendAsync(nameof(IAgentHub.Alive), cancellationToken));

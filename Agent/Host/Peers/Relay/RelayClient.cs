@@ -13,7 +13,7 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
     private static readonly TimeSpan AgainAfter = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>An older agent never replies, nor does one that only a serial line leads to.</summary>
+    /// <summary>An agent that only a serial line leads to never replies.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(2);
 
     /// <summary>For a node that was silent last time. Monitoring asks again and again, and must not hold up an operator.</summary>

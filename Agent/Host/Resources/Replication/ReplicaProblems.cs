@@ -48,7 +48,8 @@ internal static class ReplicaProblems
     public static Sentence Obstacle(ReplicatedDisk disk, ReplicaStatus? status) => status?.Obstacle switch
     {
         null or ReplicaObstacle.NoMajority => $"This node is not in a view with a majority of the votes. Bring more voters back",
-        ReplicaObstacle.OlderAgent => $"Older agents cannot record a stale copy. Repair the replication link, or put the peer into standby",
+        ReplicaObstacle.PeerWithoutEntry =>
+            $"A peer keeps no record of stale copies. Repair the replication link, or put the peer into standby",
         ReplicaObstacle.PrimaryElsewhere => $"Another node holds the primary role",
         ReplicaObstacle.Stale => $"Only {string.Join(", ", status.Record.Current)} has all acknowledged writes. Connect this copy to it",
         ReplicaObstacle.OtherData => $"This disk does not have the recorded data. Connect it to a current copy",

@@ -17,13 +17,13 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
     /// <value>For status and report: also show what the other members report. This takes seconds when one does not answer.</value>
     public bool AskPeers { get; init; }
 
-    /// <value>For take-over: the asking process knows this VIP filter and replaces it. Versions with a netdev table do not.</value>
+    /// <value>For take-over: without it, 0.7.0 removes its VIPs before it gives its place.</value>
     public bool ReplacesFilter { get; init; }
 
-    /// <value>For take-over: the asking process also replaces tcx programs. Versions before 0.7.0 do not.</value>
+    /// <value>For take-over: the asking process replaces tcx programs, as every version since 0.7.0 does.</value>
     public bool ReplacesTcx { get; init; }
 
-    /// <value>For take-over: the next process can continue a group that differs from its declaration.</value>
+    /// <value>For take-over: without it, 0.7.0 hands over no group that differs from its declaration.</value>
     public bool ResumesUnedited { get; init; }
 
     /// <value>For sole-copy: when the handler started, in ticks of the boot clock. An earlier permission is not valid for it.</value>
@@ -47,7 +47,7 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
 /// <param name="Note">What it says beside it, on stderr.</param>
 public sealed record ControlResponse(bool Ok, string? Text = null, string? Error = null, string? Note = null)
 {
-    /// <value>For status and report: the verdict is good. Null from an agent before 0.5.0.</value>
+    /// <value>For status and report: the verdict is good.</value>
     public bool? Healthy { get; init; }
 
     /// <value>For status and report: a handover is under way, which will soon end or become critical.</value>

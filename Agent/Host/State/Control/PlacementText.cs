@@ -27,7 +27,7 @@ internal static class PlacementText
         foreach (var line in peers.Reports.SelectMany(peer => Elsewhere(peer, view)))
             yield return ("elsewhere", line);
         foreach (var node in peers.Silent)
-            yield return ("elsewhere", $"{node} does not answer (an older agent, or no UDP path): run status there");
+            yield return ("elsewhere", $"{node} does not answer (perhaps no UDP path): run status there");
         foreach (var plan in view?.Groups.Select(group => group.Plan).OfType<PlacementReport>() ?? [])
         {
             if (plan.Candidates.Any(c => c.Condition is not null || c.Weight is not null) || plan.WaitingFor == WaitReasons.NoCandidate)

@@ -11,7 +11,7 @@ internal static class SoleCopy
 {
     public const string Verb = "sole-copy";
 
-    /// <summary>The same for a disk that DRBD does not call up to date. An agent of 0.2.0 does not know it, and so refuses.</summary>
+    /// <summary>The same for a disk that DRBD does not call up to date.</summary>
     public const string UnverifiedVerb = "sole-copy-unverified";
 
     public const string AcceptVerb = "accept-copy";

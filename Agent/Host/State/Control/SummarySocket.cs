@@ -28,8 +28,7 @@ internal sealed class SummarySocket : IDisposable
     {
         StatusSummary? summary = null;
         return Polling.Until(() => (summary = TryRead(stateDirectory)) is not null, LongestRestart, AgainAfter) ? summary!
-            : throw new AgentException("No agent answers. Check that it runs. Before 0.5.0, only root has the permission to ask.",
-                ExitCodes.NotRunning);
+            : throw new AgentException("No agent answers. Check that it runs.", ExitCodes.NotRunning);
     }
 
     public void Dispose() => _listener.Dispose();

@@ -13,9 +13,9 @@ internal sealed class GateAttachments : IDisposable
     private readonly bool _hasTcx = TcxHooks.AreUsable();
     private readonly ClsactFilters _filters;
     private readonly NewVeths _newVeths;
+    private readonly bool _prefersTcx;
     private Dictionary<int, Attached> _attached = [];
     private List<HostLink> _postponed = [];
-    private bool _prefersTcx;
     private bool _overtaken;
 
     /// <param name="tcx">False: tc filters alone, as before Linux 6.6.</param>
@@ -47,9 +47,6 @@ internal sealed class GateAttachments : IDisposable
 
     /// <summary>With every survey of the host, also if <see cref="Follow"/> then gets only some of its interfaces.</summary>
     public void Notice(IReadOnlyList<HostLink> links) => _newVeths.Follow(links);
-
-    /// <summary>From the next <see cref="Follow"/> on, the programs are tc filters, which agents before 0.7.0 can replace.</summary>
-    public void AvoidTcx() => _prefersTcx = false;
 
     /// <param name="homes">The interfaces of the VIPs, which never wait for their programs.</param>
     /// <param name="programs">Null takes them off every interface.</param>
