@@ -13,6 +13,10 @@ export no_proxy
 # shellcheck disable=SC2034 # some scripts that source this file do not use it
 without_proxy=(env -u http_proxy -u https_proxy -u all_proxy -u HTTP_PROXY -u HTTPS_PROXY -u ALL_PROXY)
 
+# The commit of the release from which the tests upgrade.
+# shellcheck disable=SC2034 # as above
+previous_release=6cad9800
+
 say() { printf '%s\n' "$*"; }
 step() { printf '\n==> %s\n' "$*"; }
 fail() { printf 'portal: %s\n' "$*" >&2; exit 1; }

@@ -11,7 +11,7 @@ install_for_guides() {
 
 # The upgrade guide starts from the packages of the previous release, as that release builds them.
 package_previous_release() {
-  local commit=6cad9800 folder=$root/out/previous
+  local commit=$previous_release folder=$root/out/previous
   [ ! -e "$folder/$commit" ] || return 0
   step "Building the packages of $commit"
   (

@@ -69,27 +69,19 @@ prepare_selection() {
   if selection_mentions '^namespace .*\.(Bgp|Lab)\b'; then
     install_packages "frr-pythontools|reloads FRR|test -x /usr/lib/frr/frr-reload.py"
   fi
-  provide_old_agent 2fee6c7 CLUSTERPORTAL_FIRST_AGENT
-  provide_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT
-  provide_old_agent 0e4fe492 CLUSTERPORTAL_FOURTH_AGENT
-  provide_old_agent 690bac45 CLUSTERPORTAL_FIFTH_AGENT
-  provide_old_agent b18a09d6 CLUSTERPORTAL_SIXTH_AGENT
+  if selection_mentions CLUSTERPORTAL_PREVIOUS_AGENT; then publish_previous_agent; fi
 }
 
-provide_old_agent() { # commit, variable for its path
-  if selection_mentions "$2"; then publish_old_agent "$@"; fi
-}
-
-# The agent of an earlier release, built from the repository's history: with NativeAOT since 0.2.0.
-publish_old_agent() { # commit, variable for its path
-  local folder=$release/$1
-  export "$2=$folder/clusterportal-agent"
+# The agent of the previous release, built from the repository's history.
+publish_previous_agent() {
+  local folder=$release/$previous_release
+  export CLUSTERPORTAL_PREVIOUS_AGENT=$folder/clusterportal-agent
   [ ! -e "$folder/clusterportal-agent" ] || return 0
-  step "Building the agent of $1"
+  step "Building the agent of $previous_release"
   (
     source=$(mktemp -d)
     trap 'rm -rf "$source"' EXIT
-    git -C "$root" archive "$1" | tar -x -C "$source" || fail "This needs the commit $1: use a full clone."
+    git -C "$root" archive "$previous_release" | tar -x -C "$source" || fail "This needs the commit $previous_release: use a full clone."
     dotnet publish "$source/Agent/Host" -c Release -nologo -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet \
       -p:RunAnalyzers=false -p:Native=true -p:CppCompilerAndLinker=gcc </dev/null
   )

@@ -15,16 +15,15 @@ internal static class GuestCluster
 
     /// <summary>Installs the program and the unit beside it by hand. Node I of the topology runs in guest I.</summary>
     /// <param name="variable">Names the program.</param>
-    public static void StartAgents(
-        this MachineLab lab, ClusterTopology topology, string variable = "CLUSTERPORTAL_AGENT", string programFolder = "/usr/sbin")
+    public static void StartAgents(this MachineLab lab, ClusterTopology topology, string variable = "CLUSTERPORTAL_AGENT")
     {
         using var samples = new Samples();
-        lab.StartAgents(topology, samples, samples.Revision(topology: topology), variable, programFolder);
+        lab.StartAgents(topology, samples, samples.Revision(topology: topology), variable);
     }
 
     /// <param name="samples">Has signed the revision, and can sign later ones.</param>
     public static void StartAgents(this MachineLab lab, ClusterTopology topology, Samples samples, RevisionEnvelope revision,
-        string variable = "CLUSTERPORTAL_AGENT", string programFolder = "/usr/sbin")
+        string variable = "CLUSTERPORTAL_AGENT")
     {
         var program = Environment.GetEnvironmentVariable(variable);
         Assert.True(File.Exists(program), $"{variable} must name a published agent: use ./portal test NAME.");
@@ -41,7 +40,7 @@ internal static class GuestCluster
 
         Parallel.ForEach(guests, guest =>
         {
-            lab.Copy(guest, programFolder, program);
+            lab.Copy(guest, "/usr/sbin", program);
             lab.Copy(guest, "/etc/systemd/system", $"{program}.service");
             lab.Copy(guest, "/var/lib", folder[$"{guest}/{Unit}"]);
             lab.Run(guest, $"systemctl enable --now {Unit}; sync -f /");

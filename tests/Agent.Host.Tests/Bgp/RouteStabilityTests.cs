@@ -110,7 +110,6 @@ public sealed class RouteStabilityTests
 
     private static void Upgrades(BgpDaemon daemon)
     {
-        const string Copy = "2001:db8:100::80";
         var previous = Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT");
         Assert.True(previous is not null, "Run this with ./portal test NAME.");
         using var cluster = new RoutedCluster(daemon) { Printer = previous };
@@ -122,7 +121,6 @@ public sealed class RouteStabilityTests
         cluster.Until(() => HasClaim(), "no claim begins");
         cluster.Until(() => !HasClaim(), "the claim does not end");
         cluster.WaitForRoutes(1, claimed: false);
-        cluster.Run(1, $"ip address add {Copy}/127 dev cp-accept nodad noprefixroute");
         var updates = cluster.Changes(1, "updates");
 
         File.WriteAllText(program + ".new", $"#!/bin/sh\nexec {string.Join(' ', AgentProgram.Command)} \"$@\"\n");
@@ -131,7 +129,6 @@ public sealed class RouteStabilityTests
         cluster.WaitForStarts(1, 3);
         WaitForRenewals(cluster);
         Assert.Equal((updates, "0 0"), (cluster.Changes(1, "updates"), cluster.Changes(1, "withdraws")));
-        Assert.Matches($"DOWN +{Copy}/127", cluster.Run(1, $"ping -c1 {Copy}; ip -brief address show cp-accept"));
 
         cluster.Order(1, "standby");
         cluster.WaitForRoutes(2, claimed: true);

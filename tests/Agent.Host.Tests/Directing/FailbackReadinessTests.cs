@@ -54,7 +54,7 @@ public sealed class FailbackReadinessTests : IAsyncLifetime, IDisposable
             Incarnation = "1",
             Sequence = 1,
             At = DateTimeOffset.UnixEpoch,
-            AgentVersion = "0.3.0",
+            AgentVersion = "",
             Conditions = needs.Look(topology.Groups, _now),
         };
         var plan = new PlacementReport { Group = "g", Candidates = [new("d1", "possible", 1, "not-ready")] };

@@ -1,7 +1,9 @@
+using ClusterPortal.Shared.Contracts;
+
 namespace ClusterPortal.Agent.Host.Tests.Pauses;
 
 /// <summary>
-/// Agents of 0.6.0, which know no hold, beside today's. A pause may restart the service there, but it must never run twice.
+/// Agents of the previous release beside today's. In a pause, the service must never run twice.
 /// <c>./portal test</c> builds the old agent from the repository's history.
 /// </summary>
 [Trait("Suite", "soak")]
@@ -56,13 +58,13 @@ public sealed class MixedPauseTests : IDisposable
 
     private void Start(int[] oldHosts)
     {
-        var old = Environment.GetEnvironmentVariable("CLUSTERPORTAL_SIXTH_AGENT");
+        var old = Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT");
         Assert.True(old is not null, "Run this with ./portal test NAME.");
         string[] runOldInstead = ["sh", "-c", $"shift {AgentProgram.Command.Count}; exec \"$0\" \"$@\"", old];
         var usual = _lab.Wrapper;
         _lab.Wrapper = host => oldHosts.Contains(host) ? [.. usual(host), .. runOldInstead] : usual(host);
         _lab.StartService();
-        Assert.Equal(oldHosts, _lab.Network.Hosts.Where(host => _lab.Report(host).AgentVersion == "0.6.0"));
+        Assert.Equal(oldHosts, _lab.Network.Hosts.Where(host => _lab.Report(host).AgentVersion == PreviousRelease.Number));
         _lab.MoveTo(Owner);
         // From here on, the lab's disposal fails if two hosts ever answer for the VIP.
         _lab.WaitForOwner(Owner);

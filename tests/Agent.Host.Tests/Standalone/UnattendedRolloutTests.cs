@@ -44,23 +44,6 @@ public sealed class UnattendedRolloutTests : IDisposable
     }
 
     [RootFact]
-    [Trait("Suite", "soak")]
-    public void Beside_agents_of_the_fifth_release_the_command_undoes_the_change()
-    {
-        var released = Environment.GetEnvironmentVariable("CLUSTERPORTAL_FIFTH_AGENT");
-        Assert.True(released is not null, "Run this with ./portal test NAME.");
-        var usual = Pair.Wrapper;
-        Pair.Wrapper = host => [.. usual(host), "sh", "-c", $"shift {AgentProgram.Command.Count}; exec {released} \"$@\"", "sh"];
-        Pair.Form();
-        CommitBrokenStart();
-        Assert.Empty(StoredRollouts);
-
-        LetStartFail();
-        Pair.Until(() => Output.Contains("Revision 3 has rolled the change back, and service has returned"), "the change stays");
-        Assert.Equal(1, Pair.Session(requests: 1, timeoutMs: 5_000));
-    }
-
-    [RootFact]
     public void Ctrl_C_keeps_the_change()
     {
         Pair.Form();

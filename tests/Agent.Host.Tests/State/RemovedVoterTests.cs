@@ -54,7 +54,7 @@ public sealed class RemovedVoterTests : IDisposable
     [RootFact]
     public void Attributes_stay_writable_when_a_released_coordinator_changes_the_voters()
     {
-        var (released, usual) = (Environment.GetEnvironmentVariable("CLUSTERPORTAL_FOURTH_AGENT"), _cluster.Wrapper);
+        var (released, usual) = (Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT"), _cluster.Wrapper);
         Assert.True(released is not null, "Run this with ./portal test NAME.");
         _cluster.Wrapper = host =>
             host == 1 ? [.. usual(host), "sh", "-c", $"shift {AgentProgram.Command.Count}; exec {released} \"$@\"", "sh"] : usual(host);

@@ -6,10 +6,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
-/// <summary>
-/// The VIP filter of 0.3.0 has other rules, sets and maps than today's, and 0.5.0 knows no dormant table. So a restart in place has to
-/// replace all of the filter.
-/// </summary>
+/// <summary>A restart in place from or to the previous release replaces all of the VIP filter, without a gap.</summary>
 [Trait("Suite", "soak")]
 [Trait("Proves", "safety")]
 public sealed class FilterUpgradeTests : IDisposable
@@ -18,21 +15,11 @@ public sealed class FilterUpgradeTests : IDisposable
 
     private readonly VipCluster _cluster = new();
     private int _starts = 1;
-    private string _previousVersion = "";
 
     [RootFact]
-    public void An_owner_upgrades_and_rolls_back_without_a_lost_packet_and_falls_silent_when_it_hangs() =>
-        UpgradeAndRollBack("0.3.0", "CLUSTERPORTAL_PREVIOUS_AGENT");
-
-    [RootFact]
-    public void The_fifth_release_is_not_left_with_a_dormant_table() => UpgradeAndRollBack("0.5.0", "CLUSTERPORTAL_FIFTH_AGENT");
-
-    public void Dispose() => _cluster.Dispose();
-
-    private void UpgradeAndRollBack(string version, string variable)
+    public void An_owner_upgrades_and_rolls_back_without_a_lost_packet_and_falls_silent_when_it_hangs()
     {
-        _previousVersion = version;
-        var (previous, current) = (Environment.GetEnvironmentVariable(variable), AgentProgram.Released);
+        var (previous, current) = (Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT"), AgentProgram.Released);
         Assert.True(previous is not null && current is not null, "Run this with ./portal test NAME.");
         foreach (var host in _cluster.Network.Hosts)
             Install(host, previous);
@@ -44,10 +31,10 @@ public sealed class FilterUpgradeTests : IDisposable
 
         foreach (var isPrevious in (bool[])[false, true, false])
         {
-            var before = TcFilters();
+            var before = Programs();
             RestartUnderTraffic(isPrevious ? previous : current);
             AssertFilterOf(isPrevious);
-            Assert.Empty(TcFilters().Intersect(before, StringComparer.Ordinal));
+            Assert.Empty(Programs().Intersect(before, StringComparer.Ordinal));
         }
 
         Hang(flush: false);
@@ -61,6 +48,8 @@ public sealed class FilterUpgradeTests : IDisposable
         WaitUntilWhole();
         AssertFilterOf(isPrevious: true);
     }
+
+    public void Dispose() => _cluster.Dispose();
 
     /// <summary>As a package does: the running program keeps its file.</summary>
     private void Install(int host, string program) => Tool.Run("install", program, _cluster.PathOf($"agent-0{host}"));
@@ -124,18 +113,23 @@ public sealed class FilterUpgradeTests : IDisposable
 
     private void AssertFilterOf(bool isPrevious)
     {
-        Assert.Equal(isPrevious, _cluster.Report(1).AgentVersion == _previousVersion);
-        Assert.Equal(!isPrevious || _previousVersion != "0.3.0", TableHas("all_open"));
-        _cluster.Until(() => TableHas(" hook ") == isPrevious, isPrevious ? "the table is dormant" : "the table does not fall dormant");
-        Assert.Equal(["eth0 ingress", "eth0 egress", "eth1 ingress", "eth1 egress"], TcFilters().Select(line => line.Split(':')[0]));
+        Assert.Equal(isPrevious, _cluster.Report(1).AgentVersion == PreviousRelease.Number);
+        _cluster.Until(() => TableHas("all_open") && !TableHas(" hook "), "the table does not fall dormant");
+        Assert.Equal(["eth0 ingress", "eth0 egress", "eth1 ingress", "eth1 egress"], Programs().Select(line => line.Split(':')[0]));
     }
 
     private bool TableHas(string text) => _cluster.Run(1, "nft list table inet clusterportal").Contains(text, StringComparison.Ordinal);
 
-    /// <summary>A line for each filter on host 1, with its hook and the name that its process gave it.</summary>
-    private string[] TcFilters() => _cluster.Run(1, "for link in eth0 eth1; do for hook in ingress egress; do "
-        + "tc filter show dev $link $hook | sed -n \"/ handle /s/^/$link $hook: /p\"; done; done")
-        .Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    /// <summary>A line for each eBPF program on host 1, with its hook and what tells it from another process's.</summary>
+    private List<string> Programs() =>
+    [
+        .. from link in (string[])["eth0", "eth1"]
+           from hook in (string[])["ingress", "egress"]
+           let filters = _cluster.Run(1, $"tc filter show dev {link} {hook} | sed -n '/ handle /p'")
+           let ids = TcxTool.ProgramIds(_cluster.Network.Host(1), link, isIngress: hook == "ingress")
+           from program in filters.Split('\n', StringSplitOptions.RemoveEmptyEntries).Concat(ids.Select(id => $"tcx {id}"))
+           select $"{link} {hook}: {program}",
+    ];
 
     private void WaitUntilWhole()
     {

@@ -10,16 +10,18 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
-/// <summary>Today's agent reads what the release sent, and sends the same bytes for it.</summary>
-public abstract class PacketTests(Release release)
+/// <summary>Today's agent reads what the previous release sent, and sends the same bytes for it.</summary>
+public sealed class PacketTests
 {
-    private readonly KeyRing _ring = JsonSerializer.Deserialize(release.Text("keys.json"), ContractJson.Default.KeyRing)!;
+    private static readonly Release Recorded = Release.Previous;
+
+    private readonly KeyRing _ring = JsonSerializer.Deserialize(Recorded.Text("keys.json"), ContractJson.Default.KeyRing)!;
 
     private PacketGate Gate
     {
         get
         {
-            var gate = new PacketGate(release.Cluster, new HybridClock(TimeProvider.System), new AgentCounters());
+            var gate = new PacketGate(Recorded.Cluster, new HybridClock(TimeProvider.System), new AgentCounters());
             gate.Use(_ring);
             return gate;
         }
@@ -53,18 +55,18 @@ public abstract class PacketTests(Release release)
             Assert.Equal(datagram, SealLike(datagram, body.AsSpan(0, message.Write(body))));
             if (message.Kind == RevisionMessage.Ask)
                 questions++;
-            else if (message.Number == release.Revision.Number)
+            else if (message.Number == Recorded.Revision.Number)
                 pieces[message.Offset] = message.Content.ToArray();
         }
 
         Assert.NotEqual(0, questions);
-        Assert.Equal(release.Revision, ParcelPacking.Unpack([.. pieces.Values.SelectMany(piece => piece)], _ring));
+        Assert.Equal(Recorded.Revision, ParcelPacking.Unpack([.. pieces.Values.SelectMany(piece => piece)], _ring));
     }
 
     [Fact]
     public void A_serial_frame_holds_a_heartbeat_and_is_written_the_same_way()
     {
-        var frame = Convert.FromHexString(release.Text("serial.hex").Trim());
+        var frame = Convert.FromHexString(Recorded.Text("serial.hex").Trim());
         var (reader, datagram, length) = (new SerialFrame.Reader(), new byte[PacketGate.BufferLength], 0);
         foreach (var one in frame)
             length = reader.Take(one, datagram);
@@ -74,7 +76,26 @@ public abstract class PacketTests(Release release)
         Assert.Equal(frame, written.AsSpan(0, SerialFrame.Write(datagram.AsSpan(0, length), written)).ToArray());
     }
 
-    private IEnumerable<(byte[] Datagram, string? Reading)> Packets() => File.ReadLines(release.PathOf("packets.jsonl"))
+    [Fact]
+    public void The_pieces_of_a_long_heartbeat_are_joined()
+    {
+        var (gate, roster) = (Gate, PacketText.Nodes());
+        var joined = OfKind(HeartbeatPiece.Kind).ConvertAll(piece => gate.Open(piece, roster, out _));
+        Assert.True(Assert.Single(joined, packet => packet is not null)!.Groups.Length > 20);
+    }
+
+    [Fact]
+    public void A_relayed_command_opens() => Assert.Equal("observations",
+        RelayAnswer.Seal.Unpack(Relayed().Request.Content.ToArray(), RelayJson.Default.AgentCommand, _ring)!.Verb);
+
+    [Fact]
+    public void The_answer_to_a_relayed_command_opens()
+    {
+        var (request, answer) = Relayed();
+        Assert.Equal(request.Node, RelayAnswer.Seal.Unpack(answer, RelayJson.Default.RelayAnswer, _ring)!.Report!.Node);
+    }
+
+    private static IEnumerable<(byte[] Datagram, string? Reading)> Packets() => File.ReadLines(Recorded.PathOf("packets.jsonl"))
         .Select(line => JsonNode.Parse(line)!)
         .Select(packet => (Convert.FromHexString((string)packet["datagram"]!), (string?)packet["reading"]));
 
@@ -82,78 +103,28 @@ public abstract class PacketTests(Release release)
     private byte[] SealLike(byte[] datagram, ReadOnlySpan<byte> body)
     {
         var keys = _ring.Keys.Select(k => new SealKey(k.Id, Convert.FromBase64String(k.Secret))).ToArray();
-        Assert.True(PacketSeal.Open(datagram, release.Cluster, keys, out var opened, out var refusal), refusal);
+        Assert.True(PacketSeal.Open(datagram, Recorded.Cluster, keys, out var opened, out var refusal), refusal);
         var (id, again) = (opened.KeyId, new byte[body.Length + PacketSeal.Overhead]);
         var path = (byte)(opened.Path | (opened.ReadsPieces ? PacketSeal.ReadsPieces : 0));
-        PacketSeal.Seal(body, release.Cluster, keys.Single(k => k.Id == id), path, opened.Order, again);
+        PacketSeal.Seal(body, Recorded.Cluster, keys.Single(k => k.Id == id), path, opened.Order, again);
         return again;
     }
 
-    private List<byte[]> OfKind(byte kind) => [.. Packets().Select(p => p.Datagram).Where(d => d[PacketSeal.HeaderLength] == kind)];
+    private static List<byte[]> OfKind(byte kind) =>
+        [.. Packets().Select(p => p.Datagram).Where(d => d[PacketSeal.HeaderLength] == kind)];
 
-    public sealed class FirstRelease() : PacketTests(Release.First);
-
-    public abstract class SinceSecond(Release recorded) : PacketTests(recorded)
+    private (RelayMessage Request, byte[] Answer) Relayed()
     {
-        protected virtual string RelayedVerb => "report";
-
-        [Fact]
-        public void The_pieces_of_a_long_heartbeat_are_joined()
+        List<RelayMessage> messages = [];
+        foreach (var datagram in OfKind(RelayMessage.Kind))
         {
-            var (gate, roster) = (Gate, PacketText.Nodes());
-            var joined = OfKind(HeartbeatPiece.Kind).ConvertAll(piece => gate.Open(piece, roster, out _));
-            Assert.True(Assert.Single(joined, packet => packet is not null)!.Groups.Length > 20);
+            Gate.Open(datagram, PacketText.Nodes(), out var body);
+            messages.Add(RelayMessage.Read(body)!);
+            Assert.Equal(datagram, SealLike(datagram, messages[^1].ToBytes()));
         }
 
-        [Fact]
-        public void A_relayed_command_opens() => Assert.Equal(RelayedVerb,
-            RelayAnswer.Seal.Unpack(Relayed().Request.Content.ToArray(), RelayJson.Default.AgentCommand, _ring)!.Verb);
-
-        private protected void AssertAnswerOpens()
-        {
-            var (request, answer) = Relayed();
-            Assert.Equal(request.Node, RelayAnswer.Seal.Unpack(answer, RelayJson.Default.RelayAnswer, _ring)!.Report!.Node);
-        }
-
-        private (RelayMessage Request, byte[] Answer) Relayed()
-        {
-            List<RelayMessage> messages = [];
-            foreach (var datagram in OfKind(RelayMessage.Kind))
-            {
-                Gate.Open(datagram, PacketText.Nodes(), out var body);
-                messages.Add(RelayMessage.Read(body)!);
-                Assert.Equal(datagram, SealLike(datagram, messages[^1].ToBytes()));
-            }
-
-            var request = messages.Last(m => m.Node.Length > 0 && !m.Content.IsEmpty);
-            var pieces = messages.Where(m => m.Id == request.Id && m.Node.Length == 0).OrderBy(m => m.Offset);
-            return (request, [.. pieces.SelectMany(m => m.Content.ToArray())]);
-        }
-    }
-
-    public sealed class SecondRelease() : SinceSecond(Release.Second)
-    {
-        [Fact]
-        public void The_answer_to_a_relayed_command_opens() => AssertAnswerOpens();
-    }
-
-    /// <summary>Its recording has a relayed command, but not the answer.</summary>
-    public sealed class ThirdRelease() : SinceSecond(Release.Third);
-
-    public sealed class FourthRelease() : SinceFourth(Release.Fourth);
-
-    public sealed class FifthRelease() : SinceFourth(Release.Fifth);
-
-    public sealed class SixthRelease() : SinceFourth(Release.Sixth);
-
-    public sealed class SeventhRelease() : SinceFourth(Release.Seventh)
-    {
-        protected override string RelayedVerb => "observations";
-    }
-
-    public abstract class SinceFourth(Release recorded) : SinceSecond(recorded)
-    {
-        [Fact]
-        public void The_answer_to_a_relayed_command_opens() => AssertAnswerOpens();
+        var request = messages.Last(m => m.Node.Length > 0 && !m.Content.IsEmpty);
+        var pieces = messages.Where(m => m.Id == request.Id && m.Node.Length == 0).OrderBy(m => m.Offset);
+        return (request, [.. pieces.SelectMany(m => m.Content.ToArray())]);
     }
 }

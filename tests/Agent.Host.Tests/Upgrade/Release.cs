@@ -22,6 +22,9 @@ public sealed record Release(string Commit)
 
     public static Release Seventh { get; } = new("6cad9800");
 
+    /// <value>The only one whose packets, help, metrics and status are kept.</value>
+    public static Release Previous => Seventh;
+
     public Guid Cluster => (Guid)Json("state/a/identity.json")["clusterId"]!;
 
     public RevisionEnvelope Revision =>

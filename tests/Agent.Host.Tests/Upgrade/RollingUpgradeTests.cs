@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
-/// <summary>Agents of 0.3.0, which <c>./portal test</c> builds from the repository's history, beside today's.</summary>
+/// <summary>Agents of the previous release, which <c>./portal test</c> builds from the history, beside today's.</summary>
 [Trait("Suite", "soak")]
 [Trait("Proves", "safety")]
 public sealed class RollingUpgradeTests : IDisposable
@@ -11,7 +11,7 @@ public sealed class RollingUpgradeTests : IDisposable
     private readonly VipCluster _cluster = new();
 
     [RootFact]
-    public void Each_node_upgrades_in_place_and_the_mixed_cluster_fails_over_both_ways()
+    public void Each_node_upgrades_in_place_and_goes_back_and_the_mixed_cluster_fails_over_both_ways()
     {
         var previous = Environment.GetEnvironmentVariable("CLUSTERPORTAL_PREVIOUS_AGENT");
         Assert.True(previous is not null && AgentProgram.Released is not null, "Run this with ./portal test NAME.");
@@ -32,13 +32,14 @@ public sealed class RollingUpgradeTests : IDisposable
             wrapper: ["sh", "-c", $"shift; exec {_cluster.PathOf("agent-")}{Own} \"$@\"", "sh"]);
         WaitUntilRunsOn(1);
 
-        foreach (var host in (int[])[1, 3, 2])
+        int[] hosts = [1, 3, 2];
+        foreach (var host in hosts.Concat(hosts))
         {
             var before = File.ReadAllText(journal);
-            Assert.Equal("0.3.0", _cluster.Report(host).AgentVersion);
-            Install(host, AgentProgram.Released);
+            var version = _cluster.Report(host).AgentVersion;
+            Install(host, version == PreviousRelease.Number ? AgentProgram.Released : previous);
             _cluster.Order(host, "restart");
-            _cluster.Until(() => _cluster.TryReport(host) is { AgentVersion: not "0.3.0" }, $"host {host} is not upgraded");
+            _cluster.Until(() => _cluster.TryReport(host) is { } now && now.AgentVersion != version, $"host {host} stays at {version}");
             WaitUntilRunsOn(1);
             Assert.Equal(before, File.ReadAllText(journal));
 
@@ -53,6 +54,7 @@ public sealed class RollingUpgradeTests : IDisposable
             WaitUntilRunsOn(1);
         }
 
+        Assert.All(hosts, host => Assert.Equal(PreviousRelease.Number, _cluster.Report(host).AgentVersion));
         Assert.All(File.ReadAllLines(journal).Index(), line => Assert.Equal(line.Index % 2 == 0 ? "start" : "stop", line.Item));
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using ClusterPortal.Agent.Host.Daemon.Monitoring;
+using ClusterPortal.Agent.Host.Daemon.Settings;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Resources;
@@ -19,15 +20,9 @@ namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 /// <summary>Today's agent goes on from what the release left on disk.</summary>
 public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifetime
 {
-    /// <summary>Counters appear with their first count, and these depend on the order in which agents start and on the load.</summary>
-    private static readonly string[] Incidental = ["/counters/replayed", "/counters/unproven", "/counters/late-steps"];
-
     private readonly TemporaryFolder _folder = new();
 
     private Release Recorded => release;
-
-    /// <value>The beginnings of fields that the recording has only because of the faults that it had at that moment.</value>
-    protected virtual string[] Situational => [];
 
     public Task InitializeAsync()
     {
@@ -54,7 +49,8 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
         cluster.WaitForOwner(1);
         foreach (var node in (string[])["a", "b"])
         {
-            Wait.Until(() => !Missing(node).Any(), () => $"the status of {node} lacks {string.Join(", ", Missing(node))}");
+            Wait.Until(() => IsMember(node) && !Missing(node).Any(),
+                () => $"{node} lacks {string.Join(", ", Missing(node))}: {Status(node)}");
             var status = Status(node).Deserialize(ContractJson.Default.NodeReport)!;
             Assert.Equal((release.Revision.Number, release.Revision.Hash), (status.RevisionNumber, status.RevisionHash));
             Assert.Equal(node == "b", status.Membership.Standby);
@@ -80,41 +76,15 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
         Assert.Equal(release.Text("state/a/ipvs.rules"), IpvsadmText.Save(new TableMemory(state.TableFile).Read()!, thresholds: true));
     }
 
-    [Theory]
-    [InlineData("status-a.json")]
-    [InlineData("status-b.json")]
-    public void A_status_of_the_release_is_read_whole(string file)
-    {
-        var recorded = release.Json(file);
-        var today = JsonSerializer.SerializeToNode(recorded.Deserialize(ContractJson.Default.NodeReport), ContractJson.Default.NodeReport)!;
+    /// <summary>The fields of the release's status that today's lacks.</summary>
+    protected virtual IEnumerable<string> Missing(string node) => [];
 
-        // Since 0.5.0, the status adds the cluster's verdict and problems to the node's report.
-        Carry("verdict", ContractJson.Default.Verdict);
-        Carry("problems", ContractJson.Default.IReadOnlyListClusterProblem);
-        AssertWhole(file, today.ToJsonString());
-
-        void Carry<T>(string member, JsonTypeInfo<T> type)
-        {
-            if (recorded[member] is { } value)
-                today[member] = JsonSerializer.SerializeToNode(value.Deserialize(type)!, type);
-        }
-    }
+    private bool IsMember(string node) => Status(node).Deserialize(ContractJson.Default.NodeReport) is { Membership.MayRun: true };
 
     private void AssertWhole(string file, string today) =>
         Release.AssertNoneGone(Release.Values(release.Json(file)), Release.Values(JsonNode.Parse(today)));
 
     private static IEnumerable<string> EventValues(JsonNode? one) => Release.Values(one, $"event {one!["sequence"]}");
-
-    private static IEnumerable<string> Fields(JsonNode? node, string path = "") => node switch
-    {
-        JsonObject members => members.SelectMany(m => Fields(m.Value, $"{path}/{m.Key}")).Append(path),
-        JsonArray items => items.SelectMany(item => Fields(item, path)).Append(path),
-        _ => [path],
-    };
-
-    private IEnumerable<string> Missing(string node) =>
-        Fields(release.Json($"status-{node}.json")).Except(Incidental).Except(Fields(Status(node)))
-            .Where(field => !Situational.Any(beginning => field.StartsWith(beginning, StringComparison.Ordinal)));
 
     /// <summary>What <c>status --json</c> prints; null while the agent starts.</summary>
     private JsonNode? Status(string node)
@@ -164,17 +134,7 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
             Assert.Equal(Recorded.Text("state/b/portal.fingerprint").Trim(), StateDirectory.Open(_folder["b"]).ReadFingerprint());
 
         [Fact]
-        public void No_metric_of_the_agent_has_gone() => Release.AssertNoneGone(
-            File.ReadLines(Recorded.PathOf("metrics.txt")).Where(line => line is not ['#', ..]).Select(line => line.Split('{')[0]),
-            Scrape().SelectMany(text => text.Split('\n')).Select(line => line.Split('{')[0]));
-
-        private IEnumerable<string> Scrape()
-        {
-            var report = Recorded.Json("status-a.json").Deserialize(ContractJson.Default.NodeReport)!;
-            var topology = Shared.Topology.CanonicalJson.Parse(Recorded.Revision.Document).Topology;
-            var metrics = new AgentMetrics(new ReportedNode("lab", "a", report), topology, PortalConnected: false, PendingEvents: 1);
-            return (metrics with { View = ClusterView.Of(MemberStatus.Of(topology!, [report])) }).Lines();
-        }
+        public void Every_setting_is_still_read() => Assert.Empty(AgentSettings.Read(Recorded.PathOf("agent.conf")).Problems);
     }
 
     public sealed class SecondRelease() : SinceSecond(Release.Second);
@@ -232,29 +192,64 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
 
     public sealed class FourthRelease() : SinceFourth(Release.Fourth);
 
-    public sealed class FifthRelease() : SinceFourth(Release.Fifth)
-    {
-        /// <value>Its ping and its test of the virtual service were failing. The nodes no longer run that test by default.</value>
-        protected override string[] Situational =>
-        [
-            "/observations/service", "/observations/port", "/observations/failure", "/observations/owner", "/observations/detail",
-            "/observations/keyedDetail", "/verdict/data/", "/problems/data/", "/problems/keyedData", "/problems/keyedMessage/",
-            "/problems/remedy/action", "/problems/remedy/keyedMessage/",
-        ];
-    }
+    public sealed class FifthRelease() : SinceFourth(Release.Fifth);
 
-    public sealed class SixthRelease() : SinceFourth(Release.Sixth)
-    {
-        /// <value>Its ping of the VIP was failing, and so was a condition of node c, which this test does not start.</value>
-        protected override string[] Situational =>
-            ["/problems/data/group", "/problems/data/condition", "/problems/data/address", "/problems/data/observers"];
-    }
+    public sealed class SixthRelease() : SinceFourth(Release.Sixth);
 
+    /// <summary>Programs that read its status or its metrics keep working too.</summary>
     public sealed class SeventhRelease() : SinceFourth(Release.Seventh)
     {
-        /// <value>Its ping of the VIP was failing, and so was a condition of node c, which this test does not start.</value>
-        protected override string[] Situational =>
+        /// <summary>Counters appear with their first count, and these depend on the order in which agents start and on the load.</summary>
+        private static readonly string[] Incidental = ["/counters/replayed", "/counters/unproven", "/counters/late-steps"];
+
+        /// <summary>Its ping of the VIP was failing, and so was a condition of node c, which this test does not start.</summary>
+        private static readonly string[] Situational =
             ["/problems/data/group", "/problems/data/condition", "/problems/data/address", "/problems/data/observers"];
+
+        [Theory]
+        [InlineData("status-a.json")]
+        [InlineData("status-b.json")]
+        public void A_status_is_read_whole(string file)
+        {
+            var recorded = Recorded.Json(file);
+            var report = recorded.Deserialize(ContractJson.Default.NodeReport);
+            var today = JsonSerializer.SerializeToNode(report, ContractJson.Default.NodeReport)!;
+
+            // The status adds the cluster's verdict and problems to the node's report.
+            Carry("verdict", ContractJson.Default.Verdict);
+            Carry("problems", ContractJson.Default.IReadOnlyListClusterProblem);
+            AssertWhole(file, today.ToJsonString());
+
+            void Carry<T>(string member, JsonTypeInfo<T> type)
+            {
+                if (recorded[member] is { } value)
+                    today[member] = JsonSerializer.SerializeToNode(value.Deserialize(type)!, type);
+            }
+        }
+
+        [Fact]
+        public void No_metric_of_the_agent_has_gone() => Release.AssertNoneGone(
+            File.ReadLines(Recorded.PathOf("metrics.txt")).Where(line => line is not ['#', ..]).Select(line => line.Split('{')[0]),
+            Scrape().SelectMany(text => text.Split('\n')).Select(line => line.Split('{')[0]));
+
+        protected override IEnumerable<string> Missing(string node) =>
+            Fields(Recorded.Json($"status-{node}.json")).Except(Incidental).Except(Fields(Status(node)))
+                .Where(field => !Situational.Any(beginning => field.StartsWith(beginning, StringComparison.Ordinal)));
+
+        private static IEnumerable<string> Fields(JsonNode? node, string path = "") => node switch
+        {
+            JsonObject members => members.SelectMany(m => Fields(m.Value, $"{path}/{m.Key}")).Append(path),
+            JsonArray items => items.SelectMany(item => Fields(item, path)).Append(path),
+            _ => [path],
+        };
+
+        private IEnumerable<string> Scrape()
+        {
+            var report = Recorded.Json("status-a.json").Deserialize(ContractJson.Default.NodeReport)!;
+            var topology = Shared.Topology.CanonicalJson.Parse(Recorded.Revision.Document).Topology;
+            var metrics = new AgentMetrics(new ReportedNode("lab", "a", report), topology, PortalConnected: false, PendingEvents: 1);
+            return (metrics with { View = ClusterView.Of(MemberStatus.Of(topology!, [report])) }).Lines();
+        }
     }
 
     public abstract class SinceFourth(Release recorded) : SinceThird(recorded)

@@ -18,13 +18,13 @@ the OCF agents Stateful and Dummy, and gcc.
   serial.hex      one frame from a serial path
   status-*.json   "status --json" after a start on these directories
   help.txt        "--help" of every command
-  environment.txt the environment variables that the release reads
   agent.conf      every setting, as the release accepts it
   metrics.txt     what a serves on its metrics port
 The watchdog and /proc/drbd are files that a preloaded library presents to the agents.
 No packet has a migration, which needs libvirt; Agent.Core.Tests/Wire/vectors.txt covers it.
 Every key in the output was made for this recording and protects nothing.
 This script uses the features of the newest release; its history has the versions that recorded the earlier ones.
+Only the previous release keeps its packets, help, metrics and status. All keep state/, started/ and agent.conf.
 The data of a release is never recorded again or edited: a failing upgrade test means that the product has to change.
 """
 import json, os, re, shutil, socket, subprocess, sys, tempfile, threading, time, tty, urllib.error, urllib.request
@@ -320,7 +320,6 @@ def record_loss():
     until(lambda: all("removed" in core(node) for node in "ab"))
     for node in "ab":
         keep_state(node, "removed-" + node, "events", "*.spare")
-        (out / f"status-removed-{node}.json").write_text(ask(node, "status", "--json"))
 
 
 def record_standalone():
@@ -414,9 +413,6 @@ def record():
     record_loss()
     record_packets()
     (out / "help.txt").write_text(help_of())
-    source = "".join(f.read_text() for f in binaries.parents[2].rglob("*.cs"))
-    names = re.findall(r'(?:GetEnvironmentVariable\(|Mark = )"([A-Z_]+)"', source)
-    (out / "environment.txt").write_text("".join(name + "\n" for name in sorted(set(names))))
     record_standalone()  # last, because its packets belong to another cluster
 
 

@@ -10,6 +10,9 @@ public static class TcxTool
     public static int CountPrograms(string host, string device) =>
         On(host, device, link => TrafficHooks.Both.Sum(hook => TcxHooks.Programs(link, hook).Length));
 
+    public static IReadOnlyList<uint> ProgramIds(string host, string device, bool isIngress) =>
+        On(host, device, link => TcxHooks.Programs(link, isIngress ? TrafficHook.Ingress : TrafficHook.Egress));
+
     /// <summary>Takes the agent's eBPF programs off an interface, however they are attached.</summary>
     public static void RemoveFilter(string host, string device)
     {

@@ -3,8 +3,8 @@ using static ClusterPortal.Machines.Tests.GuestCluster;
 
 namespace ClusterPortal.Machines.Tests;
 
-/// <summary>A cluster of release 0.1.0, installed by hand, is upgraded node by node, each with another kind of package.</summary>
-public sealed class ManualInstallationTests : IDisposable
+/// <summary>A cluster of the previous release is upgraded node by node, each with another kind of package.</summary>
+public sealed class PackageUpgradeTests : IDisposable
 {
     private const string Vip = "10.77.0.50";
 
@@ -32,7 +32,9 @@ public sealed class ManualInstallationTests : IDisposable
     public void The_packages_replace_it_without_moving_anything_and_can_be_removed()
     {
         Parallel.ForEach(_lab.Guests, guest => _lab.Run(guest, WebUnit()));
-        _lab.StartAgents(Topology(_lab, Web), "CLUSTERPORTAL_FIRST_AGENT", "/usr/local/sbin");
+        _lab.StartAgents(Topology(_lab, Web), "CLUSTERPORTAL_PREVIOUS_AGENT");
+        Parallel.ForEach(_lab.Guests, guest => _lab.Run(guest, // to where a package has its unit
+            $"systemctl disable {Unit}; mv /etc/systemd/system/{Unit}.service /usr/lib/systemd/system; systemctl enable {Unit}"));
         _lab.WaitForOwner(Vip, 1);
         _lab.Run(1, "systemd-run --quiet --unit addresses -p StandardOutput=file:/run/addresses ip monitor address");
         var web = _lab.Run(1, "systemctl show -p MainPID web");
