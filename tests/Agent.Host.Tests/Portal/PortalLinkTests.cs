@@ -87,12 +87,10 @@ public sealed class PortalLinkTests : IDisposable
         await link.WaitAsync(Patience);
     }
 
-    [Theory]
-    [InlineData(true, 1)]
-    [InlineData(false, 0)]
-    public async Task Only_a_portal_that_asks_for_them_gets_an_observers_VIPs(bool takesWatch, int vips)
+    [Fact]
+    public async Task The_portal_gets_an_observers_VIPs()
     {
-        await using var portal = Portal("p", takesWatch);
+        await using var portal = Portal("p");
         var address = PortalAddress.Parse(portal.Address);
         var state = StateDirectory.Open(_folder["a"]);
         var identity = await Enrolment.EnrollAsync(state, address, "once", "a", "agent", CancellationToken.None);
@@ -106,8 +104,8 @@ public sealed class PortalLinkTests : IDisposable
             .RunAsync(end.Token);
 
         Assert.True(portal.Reports.TryTake(out var report, Patience));
-        Assert.Equal(vips, report!["addresses"]!.AsArray().Count);
-        Assert.Equal(takesWatch, report["cutOver"]!["watch"] is not null);
+        Assert.Single(report!["addresses"]!.AsArray());
+        Assert.NotNull(report["cutOver"]!["watch"]);
 
         await end.CancelAsync();
         await link.WaitAsync(Patience);
@@ -194,10 +192,10 @@ public sealed class PortalLinkTests : IDisposable
         Assert.True(loggers.CreateLogger<PortalLink>().IsEnabled(LogLevel.Warning));
     }
 
-    private FakePortal Portal(string name, bool takesWatch = false) => new(_folder[name])
+    private FakePortal Portal(string name) => new(_folder[name])
     {
         Enrolled = new EnrollResponse(_agentId, _samples.ClusterId, "lab", "a", _samples.Identity().PortalKey, Samples.Keys()),
-        Welcome = new AgentWelcome("lab", "a", Samples.Keys(), _samples.Revision(), 0) { TakesWatch = takesWatch },
+        Welcome = new AgentWelcome("lab", "a", Samples.Keys(), _samples.Revision(), 0),
     };
 
     private sealed class Duties : IStatusSource, IRevisionReceiver, ICommandExecutor
