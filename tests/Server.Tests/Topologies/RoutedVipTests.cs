@@ -114,7 +114,7 @@ public sealed class RoutedVipTests
     private static ClusterStatus Served(params string[] unknown) => Example.Nodes.Aggregate(Pictures.Healthy(Example, "node1"),
         (status, node) => status.With(node.Name, report => report with
         {
-            AgentVersion = "0.3.0",
+            AgentVersion = "test",
             MaxGroups = 255,
             Routing = Peered("10.0.1.1", unknown),
             Addresses = [.. Vips.Select(vip => new AddressReport { Address = vip, Set = node.Name == "node1", GateOpen = true })],
