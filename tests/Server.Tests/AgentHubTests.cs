@@ -36,7 +36,8 @@ public sealed class AgentHubTests(PortalFixture portal)
         await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
         for (var tries = 1; tries <= 3; tries++)
         {
-            Assert.EndsWith(Refusal, (await Assert.ThrowsAsync<HubException>(() => HelloAsync("0.6.0"))).Message, StringComparison.Ordinal);
+            var answer = await Assert.ThrowsAsync<HubException>(() => HelloAsync("0.6.0"));
+            Assert.EndsWith(Refusal, answer.Message, StringComparison.Ordinal);
             await agent.Hub.StopAsync();
             await agent.Hub.StartAsync();
         }

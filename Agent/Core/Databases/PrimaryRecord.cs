@@ -23,7 +23,7 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
     private const int MostForks = 16;
 
     /// <summary>
-    /// The real floor follows this trait. Agents before 0.7.0 do not know it, so they are shown a floor that no copy has reached.
+    /// The real floor follows this trait. An agent that does not know it is shown a floor that no copy has reached.
     /// </summary>
     private const char AloneTrait = 'a';
 

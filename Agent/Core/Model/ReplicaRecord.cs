@@ -8,7 +8,7 @@ public sealed record ReplicaRecord(string Disk, ulong Term, ulong Number, string
 {
     public static ReplicaRecord None(string disk) => new(disk, 0, 0, "", []);
 
-    /// <value>Null: an agent before 0.4.0 wrote the record or passed it on.</value>
+    /// <value>Null: an agent before 0.4.0 wrote the record.</value>
     public ReplicaData? Data { get; init; }
 
     /// <summary>A record that lists no copy asks nothing of any.</summary>

@@ -27,7 +27,7 @@ public sealed record LostEdit(long Number, string WinnerHash, IReadOnlyList<stri
 
     /// <summary>
     /// It is certain if the winner lists its ancestors back to that time. Otherwise an edit is part of every later one if it had quorum,
-    /// or, from an older agent, if there is no gap before its number.
+    /// or, without a lineage, if there is no gap before its number.
     /// </summary>
     private static bool MayHaveForked(RevisionEnvelope displaced, RevisionEnvelope winner, List<RevisionEnvelope> kept) =>
         (winner.Lineage?.Ancestors is [var oldest, ..] && oldest.Number <= (displaced.Lineage?.EditedAs ?? displaced.Number))

@@ -26,7 +26,7 @@ public static class RevisionOrder
             return null;
         var fromMember = Names(held, sender);
 
-        // The next number would have to be a successor for an older agent. A removed node cannot tell the members what it has lost.
+        // The next number would be taken for a successor. A removed node cannot tell the members what it has lost.
         if (Prevails(held, offered, self, sender))
             return new(held with { Number = offered.Number + 2 }, IsRenumbered: true, Displaced: fromMember ? null : offered);
         var isKnownToWin = Continues(offered, held) || (held.Lineage is not null && offered.Lineage is not null);
@@ -49,7 +49,7 @@ public static class RevisionOrder
         if (offered.Lineage is { } other)
             return Rank(own) == Rank(other) ? string.CompareOrdinal(held.Hash, offered.Hash) > 0 : Rank(own).CompareTo(Rank(other)) > 0;
 
-        // From an older agent. It had no quorum if it missed an edit that had, and a voter is added only while every node answers.
+        // Stored without a lineage. It had no quorum if it missed an edit that had, and a voter is added only while every node answers.
         return !Continues(offered, held)
             && (Ancestor(held, offered.PreviousHash)?.Number < own.QuorateIn
                 || (own.Removed.Contains(sender, StringComparer.Ordinal) && Names(offered, self)));

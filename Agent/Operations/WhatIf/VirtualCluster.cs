@@ -73,7 +73,7 @@ internal sealed class VirtualCluster
     {
         Name = name,
         Incarnation = ++_incarnations,
-        Boot = 1, // without one, its peers would take it for an agent of 0.1.0
+        Boot = 1,
         Topology = _topology,
         Revision = _revision,
         RevisionHash = (ulong)_revision,

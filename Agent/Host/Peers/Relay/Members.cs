@@ -42,7 +42,7 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
     public List<NodeReport> Reports(IReadOnlyList<string> nodes) =>
         [.. ask(nodes, new(Guid.Empty, ReportVerb)).Values.Select(answer => answer.Report).OfType<NodeReport>()];
 
-    /// <summary>Adds the events of the nodes that report, newest first. Agents before 0.5.0 give none.</summary>
+    /// <summary>Adds the events of the nodes that report, newest first.</summary>
     public ClusterStatus WithEvents(ClusterStatus status, string verb = EventsVerb) => status with
     {
         RecentEvents =

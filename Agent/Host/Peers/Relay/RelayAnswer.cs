@@ -22,7 +22,7 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
     /// <value>For the verb <c>observations</c>: the groups that this member has yielded so recently that no other may.</value>
     public IReadOnlyList<string>? BacksOff { get; init; }
 
-    /// <value>For the verb <c>observations</c>: the groups of which this member reaches a real server. Null before 0.7.0.</value>
+    /// <value>For the verb <c>observations</c>: the groups of which this member reaches a real server.</value>
     public IReadOnlyList<string>? ReachesServers { get; init; }
 
     /// <value>For the verb <c>alert-record</c>.</value>
