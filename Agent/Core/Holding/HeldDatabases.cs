@@ -12,7 +12,7 @@ internal sealed class HeldDatabases(ClusterConfig cluster, Func<AttributeTable> 
     public bool IsSynchronous(string clone) => assumedSynchronous.Contains(clone, StringComparer.Ordinal)
         || PrimaryRecord.In(table(), clone) is { IsSynchronous: true, Stage: PrimaryStage.Promoted };
 
-    /// <summary>Some agents take an absent standby for stopped, although a held one can reconnect and confirm commits.</summary>
+    /// <summary>An agent that knows no holds takes an absent standby for stopped, although a held one can confirm commits.</summary>
     public bool MayHold(Group clones) => clones.Resources.All(clone => !IsStandby(clone.Name) || AllKnowOfHolds(clone.Name));
 
     private bool IsStandby(string clone) => PrimaryRecord.In(table(), clone) is { } record && record.Node != cluster.Name(cluster.Self);
