@@ -1,4 +1,3 @@
-using System.Text;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Topologies;
@@ -41,8 +40,8 @@ public static class Requests
         return http.Request.Headers[WhyHeader].ToString();
     }
 
-    /// <summary>The body as text, strictly UTF-8 and bounded.</summary>
-    public static async Task<Answer<string>> TextAsync(this HttpContext http)
+    /// <summary>The body as text of a bounded length. Only the comments of YAML may have bytes that are not UTF-8.</summary>
+    public static async Task<Answer<string>> TextAsync(this HttpContext http, bool isYaml = false)
     {
         using var body = new MemoryStream();
         var buffer = new byte[16 * 1024];
@@ -54,25 +53,23 @@ public static class Requests
             body.Write(buffer, 0, read);
         }
 
-        try
-        {
-            return Answers.Ok(new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(body.GetBuffer(), 0, (int)body.Length));
-        }
-        catch (DecoderFallbackException)
-        {
-            return Answers.Not<string>(Codes.Invalid, $"The body is not UTF-8 text.", [ValidationProblem.Of("", "not-utf8", $"The body is not UTF-8 text.")]);
-        }
+        var text = InputText.Read(body.ToArray());
+        var undecodable = isYaml ? UndecodableYaml.FirstLine(text) : InputText.FirstUndecodableLine(text);
+        if (undecodable is not { } line)
+            return Answers.Ok(text);
+        Sentence problem = $"Line {line} of the body is not UTF-8. Convert the file from its encoding with iconv.";
+        return Answers.Not<string>(Codes.Invalid, problem, [ValidationProblem.Of("", "not-utf8", problem)]);
     }
 
     /// <summary>The body, JSON or YAML, as a topology whose shape is right; its rules are checked later.</summary>
     internal static async Task<Answer<AppliedFile>> TopologyAsync(this HttpContext http)
     {
-        var text = await http.TextAsync();
+        var isYaml = http.Request.ContentType?.Contains("yaml", StringComparison.OrdinalIgnoreCase) == true;
+        var text = await http.TextAsync(isYaml);
         if (text.Error is { } error)
             return new(null, error);
         try
         {
-            var isYaml = http.Request.ContentType?.Contains("yaml", StringComparison.OrdinalIgnoreCase) == true;
             var json = isYaml ? Yaml.ToJsonOnSameLines(text.Value!) : text.Value!;
             return TopologyText.Parse(json).As(written => new AppliedFile(written, json, ExportStamp.In(text.Value!)));
         }

@@ -1,4 +1,3 @@
-using System.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Topology;
@@ -82,7 +81,7 @@ internal sealed class Rehearsal(ClusterTopology topology, Dictionary<string, Cut
 
     private static IEnumerable<Sentence> Risks(string node, ImportFile script)
     {
-        var lines = Encoding.UTF8.GetString(script.Content).Split('\n');
+        var lines = InputText.Lines(InputText.Read(script.Content));
         if (lines.Any(KeepalivedLostFailover.StopsKeepalived))
             yield return StopsKeepalived(node, script.Name);
         else if (lines.Any(KeepalivedDependence.LooksForIt))

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats;
 
@@ -47,13 +48,22 @@ public static class ImportText
     public static Dictionary<string, string> Answers(IEnumerable<string> texts)
     {
         var answers = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var text in texts.Select(t => t.TrimEnd('\r')).Where(t => t.Trim() is not ([] or ['#', ..])))
+        foreach (var text in texts.Where(IsAnswer))
         {
             if (text.Split('=', 2) is not [{ Length: > 0 } key, var value])
                 throw new FormatException("An answer has the form KEY=VALUE, such as address.lb2=192.0.2.2.");
             answers[key.Trim()] = value;
         }
         return answers;
+    }
+
+    /// <summary>The lines of a file for <see cref="Answers"/>.</summary>
+    /// <exception cref="FormatException">An answer is not UTF-8.</exception>
+    public static string[] AnswerLines(string path, byte[] content)
+    {
+        var lines = InputText.Lines(InputText.Read(content));
+        var damaged = Array.FindIndex(lines, line => IsAnswer(line) && line.Contains(InputText.Undecodable, StringComparison.Ordinal));
+        return damaged < 0 ? lines : throw new FormatException(InputText.NotUtf8At(path, damaged + 1).ToString());
     }
 
     /// <summary>The paths, with folders replaced by the files below them. Stops one file after the limit.</summary>
@@ -73,6 +83,8 @@ public static class ImportText
                 : (IEnumerable<string>)[path]).Distinct(StringComparer.Ordinal).Take(ImportLimits.MaxFiles + 1),
         ];
     }
+
+    private static bool IsAnswer(string line) => line.Trim() is not ([] or ['#', ..]);
 
     private static IEnumerable<string> Section(string heading, IEnumerable<string> entries)
     {

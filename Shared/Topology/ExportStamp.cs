@@ -39,7 +39,7 @@ public sealed partial record ExportStamp(long Revision, string Hash)
         var full = CanonicalJson.WriteIndented(topology);
         if (OfContent(full) != this)
             return false;
-        var document = JsonElement.Parse(json.TrimStart('\uFEFF'));
+        var document = JsonElement.Parse(json);
         return JsonElement.DeepEquals(document, JsonElement.Parse(full))
             || JsonElement.DeepEquals(document, JsonElement.Parse(SparseJson.Write(topology)));
     }

@@ -16,7 +16,7 @@ public static class OmittedForwarding
     {
         if (written.VirtualServices.All(UsesOnlyGate))
             return written;
-        var entries = JsonElement.Parse(json.TrimStart('\uFEFF')).GetProperty("virtualServices").EnumerateArray();
+        var entries = JsonElement.Parse(json).GetProperty("virtualServices").EnumerateArray();
         var existing = current.VirtualServices.ToDictionary(service => service.Name, StringComparer.Ordinal);
         var services = written.VirtualServices.Zip(entries, (service, entry) =>
             existing.TryGetValue(service.Name, out var before) ? Fill(service, entry, before) : service);

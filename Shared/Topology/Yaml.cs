@@ -19,7 +19,7 @@ public static partial class Yaml
 
     internal static YamlValue Read(string yaml)
     {
-        var reader = new YamlReader(yaml.TrimStart('\uFEFF'));
+        var reader = new YamlReader(yaml);
         try
         {
             return reader.Read();

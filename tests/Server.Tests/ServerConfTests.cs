@@ -33,6 +33,18 @@ public sealed partial class ServerConfTests
     public void A_correct_file_causes_no_warning(string file, string sender) => Assert.Equal(sender + "\n", Launch(file));
 
     [Fact]
+    public void A_Latin1_comment_does_not_hide_the_next_setting() => Assert.Equal("a\n", Launch("# caf§\nMail:From=a\n"));
+
+    [Fact]
+    public void A_value_that_is_not_UTF8_is_an_error_without_the_value()
+    {
+        var output = Launch("Mail:From=started\nMail:Password=S3CRET§\n");
+
+        Assert.Matches("line 2: This line is not UTF-8.*iconv.*\nexit 1\n$", output);
+        Assert.DoesNotContain("S3CRET", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_logging_category_keeps_its_dots() =>
         Assert.Equal("Debug\n", Launch("Logging:LogLevel:ClusterPortal.Server=Debug", "Logging__LogLevel__ClusterPortal.Server"));
 
@@ -48,14 +60,14 @@ public sealed partial class ServerConfTests
         Assert.Equal("x\n", Launch(string.Concat(names.Select(name => $"{name}=x\n"))));
     }
 
-    // Only root's launcher changes to the portal's user, who does not exist here.
+    // Only root's launcher changes to the portal's user, who does not exist here. § stands for the byte of é in Latin-1.
     private static string Launch(string settings, string variable = "MAIL__FROM") => Tool.Feed(settings, "bash", "-ec", """
         prefix=$(mktemp -d); trap 'rm -r "$prefix"' EXIT; cd "$prefix"
-        cat >server.conf
+        sed 's/§/\xe9/' >server.conf
         install -D "$0" sbin/launcher
         printf '#!/bin/bash\nprintenv %s\n' "$1" | install -D /dev/stdin lib/clusterportal/server/ClusterPortal.Server
         id() { echo 1000; }; export -f id
-        PG_BIN=unused CLUSTERPORTAL_SERVER_CONF=server.conf sbin/launcher run 2>&1
+        LC_ALL=C.UTF-8 PG_BIN=unused CLUSTERPORTAL_SERVER_CONF=server.conf sbin/launcher run 2>&1 || echo "exit $?"
         """, Path.Combine(ManualPage.Root, "build/packaging/server/clusterportal-server"), variable);
 
     [GeneratedRegex(@"(?<=`)[\w:]+(?=`)", RegexOptions.None, 1_000)]

@@ -23,7 +23,7 @@ public sealed class TypedYamlTests
     [InlineData(Top, "nodes: [&a { name: a, votes: 2 }, { name: b, <<: *a }]", "nodes: [{ name: a, votes: 2 }, { name: b, votes: 2 }]")]
     [InlineData(Top, "x-a: &a { votes: 2 }\nnodes: [{ <<: [*a, { votes: 3, name: a }] }]", "nodes: [{ name: a, votes: 2 }]")]
     [InlineData(Top, "groups: [{ name: g, failback: { mode: false } }]", "groups: [{ name: g, failback: { mode: off } }]")]
-    [InlineData("@", "\uFEFF---\n---\nname: c\n---\n# the end\n", "name: c")]
+    [InlineData("@", "---\n---\nname: c\n---\n# the end\n", "name: c")]
     public void A_form_with_one_meaning_is_taken(string frame, string typed, string strict) => Assert.Equal(
         CanonicalJson.Write(CanonicalJson.Read(Yaml.ToJson(In(frame, strict)))), CanonicalJson.Write(Read(frame, typed)));
 

@@ -25,7 +25,7 @@ internal static class ChangeCommands
     public static async Task<ShownPlan> ApplyFileAsync(ChangeSession session)
     {
         var path = session.Args.GetRequiredValue(Flags.File);
-        var file = new TopologyFile(path, TopologyInput.ReadText(path));
+        var file = TopologyFile.Read(path);
         // Standard input may be anybody's file, so it is not remembered.
         var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
         var applied = TopologyInput.Read(file);

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
@@ -26,7 +25,7 @@ internal static class CheckConfigCommand
         };
         command.SetAction(parsed => Check(parsed.GetRequiredValue(files), Console.Out,
         [
-            .. parsed.GetValue(answerFile) is { } path ? Encoding.UTF8.GetString(Reading(path, () => Read(path))).Split('\n') : [],
+            .. parsed.GetValue(answerFile) is { } path ? AnswerLines(path) : [],
             .. parsed.GetValue(answers) ?? [],
         ]));
         return command;
@@ -83,6 +82,18 @@ internal static class CheckConfigCommand
             bytes += files[^1].Content.Length;
         }
         return files;
+    }
+
+    private static string[] AnswerLines(string path)
+    {
+        try
+        {
+            return ImportText.AnswerLines(path, Reading(path, () => Read(path)));
+        }
+        catch (FormatException e)
+        {
+            throw new AgentException(e.Message, ExitCodes.Usage);
+        }
     }
 
     /// <summary>At most a little more than the import's limit, because a device or a pipe may never end.</summary>

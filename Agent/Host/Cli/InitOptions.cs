@@ -54,7 +54,7 @@ internal sealed class InitOptions
 
         if (parsed.GetValue(_file) is { } path && !HasAny(parsed, _vip, _peer, _check, _name, _import, _answer))
         {
-            var written = new TopologyFile(path, TopologyInput.ReadText(path));
+            var written = TopologyFile.Read(path);
             return TopologyInput.Validate(TopologyInput.Read(written).Written, written, first.Said, Console.Out);
         }
 

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -63,7 +64,7 @@ internal sealed class PortalOptions
     {
         try
         {
-            using var reader = file == "-" ? new StreamReader(Console.OpenStandardInput()) : new StreamReader(file);
+            using var reader = InputText.Open(file == "-" ? Console.OpenStandardInput() : File.OpenRead(file));
             var text = new char[LongestToken];
             return new string(text, 0, reader.ReadBlock(text)).Trim() is { Length: > 0 } token ? token
                 : throw new AgentException($"--token-file {file} is empty. Put the token from the dashboard there.");

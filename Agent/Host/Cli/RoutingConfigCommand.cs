@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Cli.Standalone;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Vips.Bgp;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -97,7 +98,7 @@ internal static class RoutingConfigCommand
     {
         try
         {
-            using var reader = new StreamReader(file);
+            using var reader = InputText.Open(File.OpenRead(file));
             var text = new char[LongestFile + 1];
             return reader.ReadBlock(text) is <= LongestFile and var length ? new string(text, 0, length)
                 : throw new AgentException($"{file} is longer than {LongestFile >> 20} MiB. Give --existing FRR's configuration.");

@@ -8,6 +8,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Topology;
 
@@ -62,7 +63,7 @@ internal sealed class SetupCommands
             var state = Unused(parsed);
             if (!Console.IsInputRedirected)
                 throw new AgentException(JoinSecretText.Usage, ExitCodes.Usage);
-            var secret = JoinSecret.Parse(TopologyInput.ReadText("-"));
+            var secret = JoinSecret.Parse(LocalFiles.ReadValue(LocalFiles.StandardInput, CanonicalJson.MaxLength));
             var (current, node, standby) = Joining.Run(secret, parsed.GetValue(_node), role, Console.Out);
             if (role == JoinAs.NewNode)
                 WarnOfSplitBrain(current.Topology);

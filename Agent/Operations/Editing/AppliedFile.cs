@@ -36,7 +36,7 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
         if (hasSeenWork || !CanBeMatched)
             return Written;
 
-        var document = JsonElement.Parse(Json.TrimStart('\uFEFF'));
+        var document = JsonElement.Parse(Json);
         var nodes = Written.Nodes.Zip(Entries(document, "nodes")).ToList();
         var decided = current;
         foreach (var (node, entry) in nodes)

@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Files;
 
@@ -32,6 +33,22 @@ internal static class LocalFiles
             throw new CliException(ExitCode.Invalid, $"Cannot read {path}: {why} Check the path and its permissions.");
         }
     }
+
+    /// <summary>A file without comments, such as a secret. Line ends at its end are dropped.</summary>
+    /// <param name="limit">In bytes.</param>
+    public static string ReadValue(string path, int limit)
+    {
+        var text = InputText.Read(Read(path, limit));
+        if (InputText.FirstUndecodableLine(text) is { } line)
+            throw NotUtf8(path, line);
+        if (text.Contains('\0', StringComparison.Ordinal))
+            throw new CliException(ExitCode.Invalid, $"{NameOf(path)} has a NUL byte. If it is UTF-16, convert it to UTF-8 with iconv.");
+        return text.TrimEnd('\r', '\n');
+    }
+
+    public static string NameOf(string path) => path == StandardInput ? "standard input" : path;
+
+    public static CliException NotUtf8(string path, int line) => new(ExitCode.Invalid, InputText.NotUtf8At(NameOf(path), line).ToString());
 
     /// <summary>Replaces a file in one step with one that only its owner can read.</summary>
     public static void ReplacePrivate(string path, string text)

@@ -1,4 +1,3 @@
-using System.Text;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Shared.Topology;
 
@@ -15,17 +14,22 @@ internal static class SecretSources
         var name = reference.Name;
         if (name.Any(char.IsControl))
             throw new CliException(ExitCode.Invalid, $"{reference.Source} has a control character. Remove it.");
-        // A pipeline gives a job an empty variable in place of a secret that the job may not see.
         if (reference.Source == SecretReference.FromEnv)
-        {
-            return Environment.GetEnvironmentVariable(name) is [_, ..] value ? value
-                : throw new CliException(ExitCode.Invalid, $"The environment variable {name} is unset or empty. Export the secret in it.");
-        }
+            return FromEnvironment(name);
 
         var path = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(topology))!, name);
-        var bytes = LocalFiles.Read(path, MostBytes);
-        var text = Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF').TrimEnd('\r', '\n');
-        return text.Length > 0 && System.Text.Unicode.Utf8.IsValid(bytes) ? text
-            : throw new CliException(ExitCode.Invalid, $"{path} is empty or not UTF-8 text. Write the secret into it.");
+        return LocalFiles.ReadValue(path, MostBytes) is [_, ..] text ? text
+            : throw new CliException(ExitCode.Invalid, $"{path} is empty. Write the secret into it.");
+    }
+
+    private static string FromEnvironment(string name)
+    {
+        // A pipeline gives a job an empty variable in place of a secret that the job may not see.
+        if (Environment.GetEnvironmentVariable(name) is not [_, ..] value)
+            throw new CliException(ExitCode.Invalid, $"The environment variable {name} is unset or empty. Export the secret in it.");
+        // The runtime has decoded the variable, and put U+FFFD for what is not UTF-8.
+        if (value.Contains('\uFFFD', StringComparison.Ordinal))
+            throw new CliException(ExitCode.Invalid, $"The environment variable {name} is not UTF-8. Convert its source with iconv.");
+        return value;
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -71,14 +70,13 @@ internal sealed partial class TopologyFile
 
     public static TopologyFile Read(string path)
     {
-        var bytes = LocalFiles.Read(path, CanonicalJson.MaxLength);
-        path = path == LocalFiles.StandardInput ? "standard input" : path;
-        if (!System.Text.Unicode.Utf8.IsValid(bytes))
-            throw new CliException(ExitCode.Invalid, $"{path} is not UTF-8 text. Save it as UTF-8.");
-        var text = Encoding.UTF8.GetString(bytes).TrimStart((char)0xfeff);
-        return string.IsNullOrWhiteSpace(text)
-            ? throw new CliException(ExitCode.Invalid, $"{path} is empty. \"clusterportal export\" prints a topology to start from.")
-            : new TopologyFile(path, text);
+        var text = InputText.Read(LocalFiles.Read(path, CanonicalJson.MaxLength));
+        var name = LocalFiles.NameOf(path);
+        if (string.IsNullOrWhiteSpace(text))
+            throw new CliException(ExitCode.Invalid, $"{name} is empty. \"clusterportal export\" prints a topology to start from.");
+        var file = new TopologyFile(name, text);
+        var undecodable = file.IsJson ? InputText.FirstUndecodableLine(text) : UndecodableYaml.FirstLine(text);
+        return undecodable is { } line ? throw LocalFiles.NotUtf8(path, line) : file;
     }
 
     /// <summary>In the form of a compiler's message. For a missing value, the place is that of its parent.</summary>

@@ -1,7 +1,7 @@
-using System.Text;
 using System.Text.Json;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Portal;
 
@@ -51,8 +51,7 @@ internal sealed record Login(string Url, string Token, string? CaFile = null, st
         : Variable("CLUSTERPORTAL_TOKEN_FILE") is { } file ? ReadToken(file) : null;
 
     public static string ReadToken(string file) =>
-        CheckToken(Encoding.UTF8.GetString(LocalFiles.Read(file, LongestFile)),
-            file == LocalFiles.StandardInput ? "Standard input" : file);
+        CheckToken(InputText.Read(LocalFiles.Read(file, LongestFile)), file == LocalFiles.StandardInput ? "Standard input" : file);
 
     /// <summary>Keeps a password or a key that was given by mistake from being sent.</summary>
     public static string CheckToken(string text, string source) =>

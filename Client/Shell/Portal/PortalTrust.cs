@@ -1,10 +1,10 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Portal;
 
@@ -36,7 +36,7 @@ internal sealed class PortalTrust(Login login)
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         try
         {
-            policy.CustomTrustStore.ImportFromPem(Encoding.UTF8.GetString(LocalFiles.Read(file, LongestBundle)));
+            policy.CustomTrustStore.ImportFromPem(InputText.Read(LocalFiles.Read(file, LongestBundle)));
         }
         catch (CryptographicException)
         {

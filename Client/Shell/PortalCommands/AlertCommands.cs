@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Client.Shell.Errors;
@@ -42,7 +41,7 @@ internal static class AlertCommands
             }
 
             if (to == LocalFiles.StandardInput)
-                to = Encoding.UTF8.GetString(LocalFiles.Read(to, MaxRecipientBytes));
+                to = LocalFiles.ReadValue(to, MaxRecipientBytes);
             var test = await PostAsync(session, "test-recipient", new() { ["recipient"] = to });
             if ((bool?)test["delivered"] != true)
                 throw new CliException(ExitCode.Failed, $"The test to {test["recipient"]} failed: {test["error"]}");

@@ -97,7 +97,7 @@ internal static class ImportCommand
     {
         try
         {
-            var lines = file is null ? [] : System.Text.Encoding.UTF8.GetString(LocalFiles.Read(file, Importer.MaxFileBytes)).Split('\n');
+            var lines = file is null ? [] : ImportText.AnswerLines(file, LocalFiles.Read(file, Importer.MaxFileBytes));
             return ImportText.Answers([.. lines, .. given]);
         }
         catch (FormatException e)

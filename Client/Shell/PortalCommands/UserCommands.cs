@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
@@ -61,9 +60,7 @@ internal static class UserCommands
                 {
                     ["role"] = session.Args.GetValue(Role) ?? (string?)before?.Json["role"] ?? Roles.Viewer,
                     ["clusters"] = await ClustersOfAsync(session),
-                    ["password"] = session.Args.GetValue(password) is { } file
-                        ? Encoding.UTF8.GetString(LocalFiles.Read(file, MaxPasswordBytes)).TrimEnd('\r', '\n')
-                        : null,
+                    ["password"] = session.Args.GetValue(password) is { } file ? LocalFiles.ReadValue(file, MaxPasswordBytes) : null,
                 },
             });
             var where = saved.Json["clusters"] is JsonArray names ? string.Join(", ", names) : "all clusters";

@@ -51,6 +51,6 @@ internal static class Remarks
                 return true;
         }
         // No keyword, name or address is written in Chinese, Japanese or Korean.
-        return rest is [>= '\u2E80', ..] or ['(', >= '\u2E80', ..];
+        return rest is [>= '\u2E80' and not SourceFile.Replacement, ..] or ['(', >= '\u2E80' and not SourceFile.Replacement, ..];
     }
 }

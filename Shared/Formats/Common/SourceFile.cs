@@ -1,14 +1,19 @@
+using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Common;
 
 /// <summary>An imported file as lines, or the one reason why it is not read.</summary>
-internal sealed class SourceFile(string name, IReadOnlyList<SourceLine> lines, string? mode)
+internal sealed partial class SourceFile(string name, IReadOnlyList<SourceLine> lines, string? mode)
 {
     public const int MaxBytes = 8 * 1024 * 1024;
 
     /// <summary>Five thousand services with ten real servers each take up to 330,000, in keepalived.conf.</summary>
     public const int MaxLines = 400_000;
+
+    /// <summary>Shown for bytes that are not UTF-8. Pasted text has it where another program could not read them.</summary>
+    public const char Replacement = '\uFFFD';
 
     /// <value>As the user gave it; for a part of pasted text, the name in its heading.</value>
     public string Name { get; } = name;
@@ -50,21 +55,19 @@ internal sealed class SourceFile(string name, IReadOnlyList<SourceLine> lines, s
             return source.Refuse(outcome,
                 $"The file has {file.Content.Length} bytes; the limit is {MaxBytes}, so it was not read. "
                 + $"Import the configuration itself, not an archive or a log.");
-        var bytes = TextDecoding.Narrow(file.Content);
-        if (bytes.Span.IndexOf((byte)0) is >= 0 and var at)
+        var text = InputText.WithUnixLineEnds(InputText.Read(file.Content));
+        if (text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and var at)
         {
-            var before = bytes.Span[..at];
-            return source.Refuse(outcome, $"The file is not text: it has a NUL byte. If it is an archive, unpack it and import its files.",
-                before.Count((byte)'\n') + 1, at - before.LastIndexOf((byte)'\n'));
+            var before = text.AsSpan(0, at);
+            return source.Refuse(outcome, $"The file is not text: it has a NUL byte. If it is an archive, unpack it and import its files. "
+                + $"If it is UTF-16, convert it to UTF-8 with iconv.", before.Count('\n') + 1, at - before.LastIndexOf('\n'));
         }
-        var ranges = TextDecoding.Lines(bytes).Take(MaxLines + 1).ToList();
-        if (ranges.Count > MaxLines)
-        {
-            var count = TextDecoding.Lines(bytes).Count();
-            return source.Refuse(outcome, $"The file has {count} lines; the limit is {MaxLines}, so it was not read.",
-                MaxLines + 1);
-        }
-        source.Lines = [.. TextDecoding.Decode(bytes, ranges).Select((text, i) => new SourceLine(file.Name, i + 1, text))];
+        if (text.EndsWith('\n'))
+            text = text[..^1];
+        var count = text.AsSpan().Count('\n') + 1;
+        if (count > MaxLines)
+            return source.Refuse(outcome, $"The file has {count} lines; the limit is {MaxLines}, so it was not read.", MaxLines + 1);
+        source.Lines = [.. text.Split('\n').Select((line, i) => new SourceLine(file.Name, i + 1, Shown(line)))];
         return source;
     }
 
@@ -76,4 +79,20 @@ internal sealed class SourceFile(string name, IReadOnlyList<SourceLine> lines, s
         (Lines, IsRefused) = ([line], true);
         return this;
     }
+
+    private static string Shown(string line)
+    {
+        line = Invisible().Replace(line, "");
+        if (line.Contains(InputText.Undecodable, StringComparison.Ordinal))
+            line = SecondByte().Replace(line, Replacement.ToString());
+        return line.Replace(InputText.Undecodable, Replacement);
+    }
+
+    /// <summary>A recorded terminal session has colours. Text from a web page, or from several files, has characters without width.</summary>
+    [GeneratedRegex(@"\e\[[0-9;]{0,32}m|\e\(B|[\u200B\uFEFF]", RegexOptions.None, 60_000)]
+    private static partial Regex Invisible();
+
+    /// <summary>The second byte of a GBK character can look like syntax, such as a backslash that would join a comment to the next line.</summary>
+    [GeneratedRegex(@"(?<=[^\x00-\x7F])[\[\\\]`{|}]", RegexOptions.None, 60_000)]
+    private static partial Regex SecondByte();
 }

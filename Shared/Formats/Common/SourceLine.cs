@@ -52,6 +52,9 @@ public sealed class SourceLine
     /// <value>The column at which its comment begins, if the reader knows.</value>
     public int? CommentAt { get; set; }
 
+    /// <value>For XML, whose comments can end within a line: the text with blanks in their place.</value>
+    public string? WithoutXmlComments { get; set; }
+
     /// <value>The warnings of its readers.</value>
     public IEnumerable<Sentence> Warnings => _said.Where(s => s.Outcome is ImportOutcome.Warning).Select(s => Blotted(s.Message));
 

@@ -21,8 +21,10 @@ internal static partial class CibXml
     {
         foreach (var line in lines)
             HideSecrets(line);
+        foreach (var (line, bare) in lines.Zip(Comment().Replace(text, Blanked).Split('\n')))
+            line.WithoutXmlComments = bare;
         // White space before the XML declaration is common in pasted text, and an error in XML.
-        text = Declaration().Replace(text, m => string.Concat(m.Value.Select(c => c == '\n' ? c : ' ')));
+        text = Declaration().Replace(text, Blanked);
         var settings = new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null, IgnoreWhitespace = true };
         try
         {
@@ -49,6 +51,8 @@ internal static partial class CibXml
             line.Ignored($"Not imported.");
         return null;
     }
+
+    private static string Blanked(Match match) => string.Concat(match.Value.Select(c => c == '\n' ? c : ' '));
 
     private static CibElement? Tree(XmlReader reader, IReadOnlyList<SourceLine> lines)
     {
@@ -121,6 +125,9 @@ internal static partial class CibXml
         if (Attribute().Match(at.Line.Text, Math.Min(at.Column - 1, at.Line.Text.Length)).Groups["value"] is { Success: true } value)
             at.Line.Secret(value.Index + 1, value.Length);
     }
+
+    [GeneratedRegex(@"<!--.*?(-->|\z)", RegexOptions.ExplicitCapture | RegexOptions.Singleline, 10_000)]
+    private static partial Regex Comment();
 
     [GeneratedRegex(@"\A\s*<\?xml[^>]{0,200}>", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Declaration();

@@ -35,6 +35,10 @@ public sealed class SharedSecretTests : IDisposable
         Read([.. Enumerable.Repeat<byte>(0xff, 31), (byte)'\n']).ClusterId("web"),
         Read([.. Enumerable.Repeat<byte>(0xff, 31), (byte)' ']).ClusterId("web"));
 
+    [Fact]
+    public void A_secret_that_looks_like_UTF16_stays_raw_bytes() => Assert.NotEqual(
+        Read(Encoding.UTF8.GetBytes(Text)).ClusterId("web"), Read([0xff, 0xfe, .. Encoding.Unicode.GetBytes(Text)]).ClusterId("web"));
+
     [Theory]
     [InlineData(0)]
     [InlineData(31)]

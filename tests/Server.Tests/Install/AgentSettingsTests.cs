@@ -23,6 +23,19 @@ public sealed class AgentSettingsTests : IDisposable
         Assert.Equal("/dev/other", settings.Watchdog);
     }
 
+    [Fact]
+    public void Only_comments_may_be_in_another_encoding()
+    {
+        string[] lines = ["# café", "watchdog = /dev/watchdog1 # café", "proxy = http://ada:hunter2é@proxy", "portal = # café"];
+        File.WriteAllLines(_file, lines, Encoding.Latin1);
+        var settings = AgentSettings.Read(_file);
+        var problem = Assert.Single(settings.Problems).ToString();
+        Assert.Matches("line 3 is ignored: This line is not UTF-8.*iconv", problem);
+        Assert.DoesNotContain("hunter2", problem);
+        Assert.Equal("/dev/watchdog1", settings.Watchdog);
+        Assert.Null(settings.Proxy);
+    }
+
     [Theory]
     [InlineData("wachdog = /dev/hunter2", "one of the keys")]
     [InlineData("hunter2", "one of the keys")]

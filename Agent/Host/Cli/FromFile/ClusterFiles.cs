@@ -1,6 +1,6 @@
-using ClusterPortal.Agent.Host.Cli.Standalone;
 using ClusterPortal.Agent.Host.Daemon.Settings;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
 
 namespace ClusterPortal.Agent.Host.Cli.FromFile;
@@ -18,10 +18,17 @@ internal sealed record ClusterFiles(string Topology, string Secret)
     /// <exception cref="AgentException">It cannot be read.</exception>
     public TopologyFile ReadTopology()
     {
-        var text = TopologyInput.ReadText(Topology);
-        // The parser's error would quote a single word, which may be the secret.
-        if (!string.IsNullOrWhiteSpace(text) && !text.Contains(':', StringComparison.Ordinal))
-            throw new AgentException($"{Topology} is no topology. Check that it is not the secret's file.", ExitCodes.ConfigErrors);
-        return new(Topology, text);
+        try
+        {
+            var file = TopologyFile.Read(Topology);
+            // The parser's error would quote a single word, which may be the secret.
+            if (!file.Text.Contains(':', StringComparison.Ordinal))
+                throw new AgentException($"{Topology} is no topology. Check that it is not the secret's file.", ExitCodes.ConfigErrors);
+            return file;
+        }
+        catch (CliException e)
+        {
+            throw new AgentException(e.Message, ExitCodes.ConfigErrors);
+        }
     }
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Client.Shell.Errors;
@@ -11,33 +10,10 @@ namespace ClusterPortal.Agent.Host.Cli.Standalone;
 /// <summary>Reads and validates what an administrator gives to init, join and apply.</summary>
 internal static class TopologyInput
 {
-    /// <param name="path">- for standard input.</param>
-    public static string ReadText(string path)
-    {
-        try
-        {
-            var strict = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
-            using var reader = new StreamReader(path == "-" ? Console.OpenStandardInput() : File.OpenRead(path), strict);
-            var text = new char[CanonicalJson.MaxLength + 1];
-            return reader.ReadBlock(text) is var length && length < text.Length ? new string(text, 0, length)
-                : throw new AgentException($"{path} has more than {CanonicalJson.MaxLength} characters. Check that it is the right file.");
-        }
-        catch (DecoderFallbackException e)
-        {
-            throw new AgentException($"{path} is not UTF-8 text. Save it as UTF-8.", e);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw new AgentException($"{path} cannot be read: {e.Message} Check the path and its permissions.", e);
-        }
-    }
-
     /// <summary>YAML or JSON, with the secrets that it refers to.</summary>
     public static AppliedFile Read(TopologyFile file)
     {
         var (path, text) = (file.Path, file.Text);
-        if (string.IsNullOrWhiteSpace(text))
-            throw new AgentException($"{path} is empty. Give a topology in YAML or JSON.", ExitCodes.ConfigErrors);
         if (ResolvedTopology.WithSecrets(file) is { HasSecrets: true } resolved)
             text = resolved.Problems is [] ? resolved.Json : throw Invalid(path, resolved.Problems);
         try

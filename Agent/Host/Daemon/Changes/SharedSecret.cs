@@ -64,7 +64,10 @@ internal sealed class SharedSecret
         }
     }
 
-    /// <summary>A text is the same secret whatever its BOM and line ends. Raw bytes count as they are.</summary>
+    /// <summary>
+    /// A text is the same secret whatever its BOM and line ends. Raw bytes count as they are, so <see cref="InputText"/> must not read
+    /// them: random bytes can begin like the mark of UTF-16.
+    /// </summary>
     private static byte[] WithoutEditorsMarks(byte[] content)
     {
         if (!Utf8.IsValid(content))

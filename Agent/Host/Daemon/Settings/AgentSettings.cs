@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Platform.Storage;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Daemon.Settings;
 
@@ -51,7 +52,7 @@ public sealed class AgentSettings
             return settings;
         try
         {
-            using var reader = new StreamReader(new MemoryStream(AtomicFile.Read(file))); // detects a BOM and any line ending
+            using var reader = InputText.Open(new MemoryStream(AtomicFile.Read(file)));
             for (var number = 1; reader.ReadLine() is { } line; number++)
             {
                 if (settings.Take(line.Trim()) is { } problem && settings._problems.Count < MostProblems)
@@ -87,9 +88,11 @@ public sealed class AgentSettings
     {
         if (line is "" or ['#', ..])
             return null;
+        line = line.Split([" #", "\t#"], 2, StringSplitOptions.TrimEntries)[0];
+        if (line.Contains(InputText.Undecodable, StringComparison.Ordinal))
+            return InputText.NotUtf8;
         if (line.Split('=', 2, StringSplitOptions.TrimEntries) is not [var key, var value])
             return Unknown();
-        value = value.Split([" #", "\t#"], 2, StringSplitOptions.TrimEntries)[0];
         if (value is ['"', .., '"'] or ['\'', .., '\''])
             value = value[1..^1];
         switch (key)
