@@ -40,6 +40,7 @@ public sealed class RollingUpgradeTests : IDisposable
             Install(host, version == PreviousRelease.Number ? AgentProgram.Released : previous);
             _cluster.Order(host, "restart");
             _cluster.Until(() => _cluster.TryReport(host) is { } now && now.AgentVersion != version, $"host {host} stays at {version}");
+            _cluster.Until(() => _cluster.Ask(host, "incarnation") != "", $"a stand-in keeps the place on host {host}");
             WaitUntilRunsOn(1);
             Assert.Equal(before, File.ReadAllText(journal));
 
