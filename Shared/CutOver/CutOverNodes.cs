@@ -29,7 +29,7 @@ public sealed class CutOverNodes(Func<string, AgentCommand, Task<CommandResult?>
         return answers.ToDictionary(a => a.Node, a => a.Answer, StringComparer.Ordinal);
     }
 
-    /// <summary>For a step that a take-over can do without, such as one that older agents lack.</summary>
+    /// <summary>For a step that a take-over can do without.</summary>
     internal async Task<(string Node, CutOverAnswer? Answer, Sentence? Failure)> TryAsync(string step, string node)
     {
         try

@@ -20,7 +20,7 @@ internal sealed class Rehearsal(ClusterTopology topology, Dictionary<string, Cut
     }
 
     public IEnumerable<Sentence> Notes() => topology.Nodes.Where(node => !results.ContainsKey(node.Name)).Select(node => (Sentence)
-        $"The conditions were not tried on {node.Name}. That needs an agent newer than 0.4.0, and this node's settings in the topology.");
+        $"The conditions were not tried on {node.Name}. That needs its agent's answer, and this node's settings in the topology.");
 
     /// <summary>What would certainly stop a group that runs now.</summary>
     public IEnumerable<Sentence> Obstacles(Dictionary<string, CutOverAnswer> found)

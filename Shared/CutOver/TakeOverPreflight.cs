@@ -5,7 +5,7 @@ namespace ClusterPortal.Shared.CutOver;
 
 /// <summary>
 /// Asks every node what it runs, what its files say and what it could run. An obstacle always refuses the take-over. An objection
-/// does so only on strict terms, because earlier releases went on, and the administrator may mean it.
+/// does so only on strict terms, because the administrator may mean it.
 /// </summary>
 internal sealed class TakeOverPreflight(ClusterTopology topology, long revision, CutOverNodes nodes, TakeOverTerms terms)
 {

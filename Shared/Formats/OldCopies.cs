@@ -92,7 +92,7 @@ internal sealed class OldCopies(List<SourceFile> files, ImportContext context)
     private void Decide(SourceFile file, SourceFile current)
     {
         var (key, doubtful) = (KeyOf(file), MayBeAnotherNodes(file, current));
-        // Scripts written for 0.2.0 import such a pair without an answer.
+        // Two keepalived files with unrelated names and different identities are two nodes, so they need no answer.
         var suggested = doubtful && file.Kind is FormatKind.Keepalived && !IsNamedAfter(file.Path[^1], current.Path[^1])
             && !Identity(file).SequenceEqual(Identity(current), StringComparer.Ordinal) && file.Path[^1] != current.Path[^1]
             ? "read" : null;

@@ -36,8 +36,7 @@ public static class WarningDescriptors
             $"If the machine has left for good, uninstall its agent. Otherwise add the node to the topology if it is missing, and "
             + $"enrol it again."),
         new(NodeWarning.FormerNode, Warning, WholeNode,
-            $"Stop or uninstall the agent on that machine, or enrol it again. An agent older than 0.4.0 does not learn of its removal, "
-            + $"and may hold VIPs."),
+            $"Stop or uninstall the agent on that machine, or enrol it again."),
         new(NodeWarning.Cloned, Warning, WholeNode,
             $"The portal follows the first address in the warning and refuses the second. Find out which machine is the copy. Stop "
             + $"its agent, or enrol it as a node of its own. The warning ends about 20 s later."),

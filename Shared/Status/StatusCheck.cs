@@ -8,6 +8,6 @@ public static class StatusCheck
     /// <summary>It ranks last, so it is a verdict's reason only if nothing else is wrong.</summary>
     internal const string NoPing = "no-ping";
 
-    /// <summary>A VIP that only drops ping is a warning, but scripts written for 0.3.0 rely on its passing.</summary>
+    /// <summary>A VIP that only drops ping is a warning, but it still serves, so the check passes.</summary>
     public static bool Passes(Verdict? verdict) => verdict?.Grade == "good" || verdict?.Data.GetValueOrDefault("reason") == NoPing;
 }

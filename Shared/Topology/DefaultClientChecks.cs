@@ -4,10 +4,7 @@ using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Shared.Topology;
 
-/// <summary>
-/// Checks of the TCP ports that a topology names. Observers derive them and nothing stores them, so releases before 0.4.0 can read an
-/// imported topology.
-/// </summary>
+/// <summary>Checks of the TCP ports that a topology names. Observers derive them, and nothing stores them.</summary>
 public static partial class DefaultClientChecks
 {
     /// <summary>Far below common rate limits, and soon enough to withdraw a wrong "served" within ten seconds.</summary>

@@ -18,7 +18,7 @@ internal sealed class SecretSearch
     /// <summary>Agents put this where they cut a text.</summary>
     private const char CutMark = '…';
 
-    /// <summary>Agents before 0.3.0 cut a health check's response after 200 characters without a mark, and then trimmed it.</summary>
+    /// <summary>In events stored before 0.3.0, a health check's response is cut after 200 characters without a mark, and trimmed.</summary>
     private const int MayBeCut = 180;
 
     private readonly HashSet<string> _parts = new(StringComparer.Ordinal);

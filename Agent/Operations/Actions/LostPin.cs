@@ -33,7 +33,7 @@ internal sealed class LostPin(string group, string target)
     {
         if (seen is not { PinnedTo: null, Plan: { } plan } || plan.Target == target)
             return false;
-        // The coordinators of early releases show a pin only by choosing its node.
+        // A pin that was never seen is missing only if the coordinator passes over a node that could run the group.
         return _wasSeen || plan.Candidates.Any(candidate => candidate.Node == target && candidate.Verdict == "possible");
     }
 }

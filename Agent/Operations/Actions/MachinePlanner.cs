@@ -9,7 +9,7 @@ namespace ClusterPortal.Agent.Operations.Actions;
 
 /// <summary>
 /// Plans out-of-service and in-service for a real server without an agent, in all its services at once. Its drains are the only record,
-/// because older agents would reject another field. So the return also ends a drain from before.
+/// so the return also ends a drain from before.
 /// </summary>
 internal sealed class MachinePlanner(ClusterView before, ServerMachine machine)
 {

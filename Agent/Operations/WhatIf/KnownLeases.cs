@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Operations.WhatIf;
 /// <summary>Leases that were granted under a longer deadtime. The simulation starts without them.</summary>
 internal static partial class KnownLeases
 {
-    /// <summary>Until the last has expired; null: there is none. Released agents give the time only in their warning.</summary>
+    /// <summary>Until the last has expired; null: there is none. Agents give the time only in their warning.</summary>
     public static int? SecondsLeft(ClusterStatus status) => ClusterView.Of(status).Deciding.SelectMany(report => report.Warnings)
         .Where(warning => NodeWarning.CodeOf(warning) is NodeWarning.LongLease or NodeWarning.FailoverDelayed)
         .Select(warning => Seconds().Match(warning)).Where(match => match.Success)

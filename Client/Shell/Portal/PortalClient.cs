@@ -55,7 +55,7 @@ internal sealed class PortalClient : IDisposable
             : throw NotThePortal(response);
     }
 
-    /// <summary>Without a time limit: an older portal sends the headers of a stream only with its first event.</summary>
+    /// <summary>Without a time limit: a proxy may hold back the headers of a stream until its first event.</summary>
     public async Task<HttpResponseMessage> OpenStreamAsync(string path, string lastEventId)
     {
         var request = new PortalRequest(HttpMethod.Get, path)

@@ -152,7 +152,7 @@ internal static class AccessCommands
     {
         var terms = new JsonObject { ["cluster"] = cluster, ["node"] = node };
         var machines = session.Args.GetValue(Machines);
-        if (node is null || machines is not null) // a command that omits the field may also install the agent
+        if (node is null || machines is not null) // without it, the command that adopts one node installs nothing
             terms["machines"] = machines ?? usualMachines;
         return terms;
     }

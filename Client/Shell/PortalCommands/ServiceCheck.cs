@@ -10,7 +10,7 @@ namespace ClusterPortal.Client.Shell.PortalCommands;
 /// <summary>Confirms service after a change that all nodes get at once. Only a staged rollout is rolled back by the portal.</summary>
 internal sealed class ServiceCheck(Session session, string cluster, ClusterStatus? before)
 {
-    /// <summary>A script without --allow returns at once, as it always has.</summary>
+    /// <summary>A script without --allow returns at once.</summary>
     public static async Task<ServiceCheck> BeforeAsync(Session session, string cluster) => new(session, cluster,
         (session.Approval.IsStrict || session.Approval.Asks) && !session.Args.GetValue(Flags.NoWait)
             ? await ReadAsync(session, cluster) : null);

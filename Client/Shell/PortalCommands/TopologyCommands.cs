@@ -83,7 +83,7 @@ internal static class TopologyCommands
     }
 
     /// <summary>Prints the plan of a change before it is made, with its impacts last and next to the question.</summary>
-    /// <param name="print">Standard error for a command whose standard output was released as one line.</param>
+    /// <param name="print">Standard error for a command whose standard output is one line.</param>
     public static Task AnnounceAsync(Session session, ShownPlan forecast, Action<string> print, TopologyFile? file = null)
     {
         foreach (var line in session.Printer.IsTable ? PlanView.Details(forecast.Plan, session.ShowsAllWarnings) : [])

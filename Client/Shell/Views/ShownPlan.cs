@@ -10,7 +10,7 @@ internal sealed record ShownPlan(JsonNode Json, TopologyPlan Plan)
     /// <value>The lines of a reason to ask other than impacts, such as changes by others that would be undone.</value>
     public IReadOnlyList<string> Objections { get; init; } = [];
 
-    /// <value>Its lines begin as the agent's always have: an impact with its group, and a difference with a word.</value>
+    /// <value>On a node, an impact begins with its group, and a difference with a word.</value>
     public bool IsOnNode { get; private init; }
 
     public static ShownPlan Of(JsonNode json) => new(json, json.Deserialize(ContractJson.Default.TopologyPlan)!);

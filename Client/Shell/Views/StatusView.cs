@@ -164,7 +164,7 @@ internal sealed partial class StatusView
             ["check"] = state,
             ["serving"] = directed?.Row?.Destinations.Any(d => d.Remote == name && d.Weight > 0),
             ["name"] = server.Name ?? node,
-            // Scripts wait for the released values of "check", so only this field tells a failed self-test from a failed check.
+            // Scripts wait for the documented values of "check", so only this field tells a failed self-test from a failed check.
             ["health"] = check?.FailsSelfTest == true ? "fails-self-test" : state,
         };
     }

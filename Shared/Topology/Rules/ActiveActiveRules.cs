@@ -16,7 +16,7 @@ internal static class ActiveActiveRules
                 $"An active-active group runs without quorum, so it holds only VIPs and directors. Move {other.Name} to another group.");
         }
 
-        // A VIP does not imply this group: a director older than 0.6.0 would announce the VIP without the service, and refuse its clients.
+        // A service must name this group, or be listed by its director. Its VIP alone does not imply that.
         var directed = IpvsCompiler.ServicesOf(topology, group).Where(service => service.Group is not null).Select(service => service.Name)
             .Concat(group.Resources.OfType<DirectorResource>().SelectMany(one => one.VirtualServices)).ToHashSet(StringComparer.Ordinal);
         var vips = BgpRouting.VipsOf(group).Select(vip => AddressForm.Parse(vip.Address)).OfType<IPAddress>().ToHashSet();

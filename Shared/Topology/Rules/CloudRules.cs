@@ -41,7 +41,7 @@ internal static class CloudRules
             var (demand, fairMs) = (budget.Demand(topology), (long)budget.FairInterval(topology).TotalMilliseconds);
             findings.Warning(at, "attach-budget",
                 $"The checks would send {budget.Provider} {demand} requests an hour, and their share of its limit is "
-                + $"{budget.RequestsPerHour}. Agents from 0.4.0 on therefore check every {fairMs} ms. Raise monitorIntervalMs to that.");
+                + $"{budget.RequestsPerHour}. The agents therefore check every {fairMs} ms. Raise monitorIntervalMs to that.");
         }
     }
 
