@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Files;
@@ -18,8 +19,13 @@ internal static class SecretSources
             return FromEnvironment(name);
 
         var path = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(topology))!, name);
-        return LocalFiles.ReadValue(path, MostBytes) is [_, ..] text ? text
-            : throw new CliException(ExitCode.Invalid, $"{path} is empty. Write the secret into it.");
+        var text = LocalFiles.ReadValue(path, MostBytes);
+        if (text.Length == 0)
+            throw new CliException(ExitCode.Invalid, $"{path} is empty. Write the secret into it.");
+        // Dropping the blanks would change the secret of a cluster that runs from this file.
+        if (char.IsWhiteSpace(text[^1]))
+            Terminal.Note($"warning: {path} ends with blanks, which count as part of the secret. Remove them unless they belong to it.");
+        return text;
     }
 
     private static string FromEnvironment(string name)

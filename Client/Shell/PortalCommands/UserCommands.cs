@@ -60,11 +60,24 @@ internal static class UserCommands
                 {
                     ["role"] = session.Args.GetValue(Role) ?? (string?)before?.Json["role"] ?? Roles.Viewer,
                     ["clusters"] = await ClustersOfAsync(session),
-                    ["password"] = session.Args.GetValue(password) is { } file ? LocalFiles.ReadValue(file, MaxPasswordBytes) : null,
+                    ["password"] = session.Args.GetValue(password) is { } file ? ReadPassword(file) : null,
                 },
             });
             var where = saved.Json["clusters"] is JsonArray names ? string.Join(", ", names) : "all clusters";
             session.Printer.Print(saved.Json, () => [$"{saved.Json["name"]} has the role {saved.Json["role"]} in {where}."]);
         });
+    }
+
+    /// <summary>Nobody could type a second line when signing in, and nobody sees a blank at the end.</summary>
+    internal static string ReadPassword(string file)
+    {
+        var password = LocalFiles.ReadValue(file, MaxPasswordBytes);
+        if (password.AsSpan().ContainsAny('\r', '\n') || password is [.., ' ' or '\t'])
+        {
+            throw new CliException(ExitCode.Invalid,
+                $"{LocalFiles.NameOf(file)} has a second line, or blanks after the password. Remove them.");
+        }
+
+        return password;
     }
 }

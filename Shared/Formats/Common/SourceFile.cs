@@ -88,11 +88,11 @@ internal sealed partial class SourceFile(string name, IReadOnlyList<SourceLine> 
         return line.Replace(InputText.Undecodable, Replacement);
     }
 
-    /// <summary>A recorded terminal session has colours. Text from a web page, or from several files, has characters without width.</summary>
+    /// <summary>A recorded session has colours. Text from a web page, or from several files, has characters without width.</summary>
     [GeneratedRegex(@"\e\[[0-9;]{0,32}m|\e\(B|[\u200B\uFEFF]", RegexOptions.None, 60_000)]
     private static partial Regex Invisible();
 
-    /// <summary>The second byte of a GBK character can look like syntax, such as a backslash that would join a comment to the next line.</summary>
+    /// <summary>The second byte of a GBK character can look like syntax, such as a backslash that continues a comment.</summary>
     [GeneratedRegex(@"(?<=[^\x00-\x7F])[\[\\\]`{|}]", RegexOptions.None, 60_000)]
     private static partial Regex SecondByte();
 }

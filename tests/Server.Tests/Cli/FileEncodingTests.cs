@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.PortalCommands;
 
 namespace ClusterPortal.Server.Tests.Cli;
 
@@ -51,7 +52,20 @@ public sealed class FileEncodingTests : IDisposable
         AssertRefusesSecondLine(() => LocalFiles.ReadValue(_file, limit: 100));
 
         File.WriteAllBytes(_file, Encoding.Unicode.GetBytes("hunter2"));
-        Assert.Contains("iconv", Assert.Throws<CliException>(() => LocalFiles.ReadValue(_file, limit: 100)).Message, StringComparison.Ordinal);
+        var refusal = Assert.Throws<CliException>(() => LocalFiles.ReadValue(_file, limit: 100));
+        Assert.Contains("iconv", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("hunter2 hunter2 \n")]
+    [InlineData("hunter2 hunter2\n  \n")]
+    [InlineData("hunter2 hunter2\nfor the portal\n")]
+    public void A_password_that_nobody_would_type_is_refused(string text)
+    {
+        File.WriteAllText(_file, text);
+
+        var refusal = Assert.Throws<CliException>(() => UserCommands.ReadPassword(_file));
+        Assert.DoesNotContain("hunter2", refusal.Message, StringComparison.Ordinal);
     }
 
     private void AssertRefusesSecondLine(Func<object> read)

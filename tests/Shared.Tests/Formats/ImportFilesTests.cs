@@ -58,6 +58,22 @@ public class ImportFilesTests
         Assert.Empty(report.Differences);
     }
 
+    [Theory]
+    [InlineData("hunter2", false)]
+    [InlineData("hunter#2", false)]
+    [InlineData("\"hunter2\"", true)]
+    [InlineData("hunter2  ", true)]
+    [InlineData("hunter2 # checked", true)]
+    public void An_answer_that_may_include_syntax_is_a_warning(string answer, bool warns)
+    {
+        const string script = "#!/bin/sh\npcs resource create p ocf:heartbeat:Dummy password=\"$PASSWORD\"\n";
+        var key = Imports.Read(("setup.sh", script)).Questions.Single(question => question.Kind is ImportQuestionKind.Secret).Key;
+
+        var report = Imports.Answered([$"{key}={answer}"], ("setup.sh", script));
+
+        Assert.Equal(warns, report.Problems.Any(problem => problem is { Code: "answer-invalid", Severity: "warning" }));
+    }
+
     [Fact]
     public void Backups_scripts_and_documents_in_a_folder_are_not_nodes()
     {

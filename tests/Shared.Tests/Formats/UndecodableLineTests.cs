@@ -15,7 +15,7 @@ public class UndecodableLineTests
 
     private static readonly Encoding Gbk = CodePagesEncodingProvider.Instance.GetEncoding(936)!;
 
-    /// <summary>In GBK, 淺 ends with a backslash, 亄 with a brace and 乣 with a backtick. Latin-1's é looks like the start of a sequence.</summary>
+    /// <summary>In GBK, 淺 ends with a backslash, 亄 with a brace and 乣 with a backtick. In Latin-1, é is a lead byte of UTF-8.</summary>
     private static readonly (Encoding Encoding, string Text)[] Comments =
         [(Gbk, "主节点 淺"), (Gbk, "文淺"), (Gbk, "亄亄 乣 备用"), (Encoding.Latin1, "Größe für café")];
 
