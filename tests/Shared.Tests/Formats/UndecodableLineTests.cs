@@ -77,7 +77,8 @@ public class UndecodableLineTests
     [Fact]
     public void A_value_in_an_included_file_is_an_error_there()
     {
-        var report = Import(Gbk, ("keepalived.conf", Imports.Vrrp(100, "include hooks.conf")), ("hooks.conf", "# 主\nnotify \"/bin/a 主\"\n"));
+        var report = Import(Gbk,
+            ("keepalived.conf", Imports.Vrrp(100, "include hooks.conf")), ("hooks.conf", "# 主\nnotify \"/bin/a 主\"\n"));
 
         var refused = Assert.Single(report.Lines, line => line.Outcome is ImportOutcome.Error);
         Assert.Equal(("hooks.conf", 2), (refused.File, refused.Line));
