@@ -85,7 +85,10 @@ public sealed class CollectService(
                 ProblemLimits.First(report.Problems)).Error;
         }
 
-        var edit = new TopologyEdit(actor, head.Name, topology, head.ETag, Sentence.Text($"imported from the nodes"));
+        var edit = new TopologyEdit(actor, head.Name, topology, head.ETag, Sentence.Text($"imported from the nodes"))
+        {
+            IsImported = true,
+        };
         // Groups may have started while the nodes sent their files.
         var saved = await admission.InTurnAsync(head.Name,
             async () => live.Find(head.Id) is { } there && Refusal(there.Snapshots.Now) is { } refusal

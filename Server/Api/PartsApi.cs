@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Live;
@@ -104,12 +105,17 @@ public static class PartsApi
         var document = new DocumentParts(head.Topology);
         if (change(document, body.Value) is { } refused)
             return Problems.Of(refused);
-        var parsed = TopologyText.Parse(document.Text, head.Topology);
+        var json = document.Text;
+        var parsed = TopologyText.Parse(json, head.Topology);
         if (parsed.Error is { } malformed)
             return Problems.Of(malformed);
+        // A patch removes a field by naming it, whereas a PUT may just not know of today's work.
+        var meant = HttpMethods.IsPut(http.Request.Method)
+            ? new AppliedFile(parsed.Value!, json, Stamp: null).ApplyTo(head.Topology)
+            : parsed.Value!;
         if (how.DryRun)
-            return TopologyApi.Planned(await how.Plans.PlanAsync(cluster, parsed.Value!, askNodes: true, http.RequestAborted));
-        var edit = new TopologyEdit(http.Actor(), cluster, parsed.Value!, etag.Value!, http.Why());
+            return TopologyApi.Planned(await how.Plans.PlanAsync(cluster, meant, askNodes: true, http.RequestAborted));
+        var edit = new TopologyEdit(http.Actor(), cluster, meant, etag.Value!, http.Why());
         return await TopologyApi.ChangeAsync(http, how.Admission, edit, new(how.Allow, how.Accept), isStaged: false);
     }
 

@@ -69,17 +69,11 @@ public static class TopologyApi
         return await ChangeAsync(http, admission, edit, new(allow, accept), trial);
     }
 
-    /// <summary>Released clients end a drain by removing its field from what they have read, so a plain PUT replaces everything.</summary>
     private static ClusterTopology Meant(AppliedFile file, string? keep, LiveCluster? cluster)
     {
         if (cluster is null)
             return file.Written;
-        file = file with { Written = OmittedForwarding.Fill(file.Written, file.Json, cluster.Head.Topology) };
-        if (keep == "unlisted")
-            return file.ApplyTo(cluster.Head.Topology);
-        if (keep == "all" || file.IsUnchangedExport)
-            return file.RestoreTo(cluster.Head.Topology);
-        return file.Written;
+        return keep == "all" ? file.RestoreTo(cluster.Head.Topology) : file.ApplyTo(cluster.Head.Topology);
     }
 
     internal static async Task<IResult> ChangeAsync(

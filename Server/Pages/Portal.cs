@@ -145,6 +145,6 @@ public sealed partial class Portal(
     private ClusterTopology ReadEdited(string cluster, string document)
     {
         var written = CanonicalJson.Read(document);
-        return live.Find(cluster) is { } there ? OmittedForwarding.Fill(written, document, there.Head.Topology) : written;
+        return live.Find(cluster) is { } there ? OmittedFields.Fill(written, document, there.Head.Topology) : written;
     }
 }

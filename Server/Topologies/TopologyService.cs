@@ -25,6 +25,9 @@ public sealed record TopologyEdit(Actor By, string Cluster, ClusterTopology Topo
 
     /// <value>The topology is that of this stored revision. It has no masks, and keeps what was marked as secret since.</value>
     public long? Restores { get; init; }
+
+    /// <value>The topology replaces the stored one as a whole, so it is checked like that of a new cluster.</value>
+    public bool IsImported { get; init; }
 }
 
 internal sealed record PreparedEdit(LiveCluster Cluster, ClusterTopology Topology)
@@ -97,7 +100,8 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             ? (SecretMark.AddTo(edit.Topology, there.Head.MarksSince(number)), [])
             : StoredValues.Restore(edit.Topology, there.Head.Topology);
         var stored = edit.Restores is null && edit.EndsTrial is null ? there.Head.Topology : meant;
-        List<ValidationProblem> problems = [.. NameProblems(edit.Cluster, meant), .. missing, .. TopologyRules.CheckChange(meant, stored)];
+        var broken = TopologyRules.CheckChange(meant, edit.IsImported ? null : stored);
+        List<ValidationProblem> problems = [.. NameProblems(edit.Cluster, meant), .. missing, .. broken];
         return HasErrors(problems) ? Answers.Invalid<PreparedEdit>(problems) : Answers.Ok(new PreparedEdit(there, meant));
     }
 

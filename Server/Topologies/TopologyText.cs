@@ -8,7 +8,7 @@ public static class TopologyText
 {
     /// <summary>Reads the next revision of a cluster.</summary>
     public static Answer<ClusterTopology> Parse(string document, ClusterTopology current) =>
-        Parse(document).As(written => OmittedForwarding.Fill(written, document, current));
+        Parse(document).As(written => OmittedFields.Fill(written, document, current));
 
     public static Answer<ClusterTopology> Parse(string document)
     {

@@ -3,6 +3,7 @@ using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
+using ClusterPortal.Shared.Topology.Effects;
 
 namespace ClusterPortal.Shared.CutOver;
 
@@ -60,7 +61,7 @@ internal sealed class NodeFiles(ClusterTopology cluster, string node, IReadOnlyL
 
     /// <param name="on">The topology's node to compare with; by default this one.</param>
     public List<FileDifference> Differences(ClusterTopology topology, string? on = null) =>
-        [.. NodeSettings.Differences(Report.Topology!, node, topology, on ?? node)];
+        [.. NodeSettings.Differences(Report.Topology!, node, MisleadingField.RemoveAll(topology).Topology, on ?? node)];
 
     private static bool MayBeSelfCheck(ImportQuestion question) =>
         question.Choices.Contains(KeepalivedSelfChecks.Own, StringComparer.Ordinal);

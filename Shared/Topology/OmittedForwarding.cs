@@ -9,14 +9,12 @@ namespace ClusterPortal.Shared.Topology;
 /// </summary>
 public static class OmittedForwarding
 {
-    /// <param name="written">Its rules have not been checked yet.</param>
-    /// <param name="json">The text from which it was read. Only that tells an omitted method from gate.</param>
-    /// <param name="current">The cluster's newest revision.</param>
-    public static ClusterTopology Fill(ClusterTopology written, string json, ClusterTopology current)
+    /// <inheritdoc cref="OmittedFields.Fill"/>
+    internal static ClusterTopology Fill(ClusterTopology written, JsonElement document, ClusterTopology current)
     {
         if (written.VirtualServices.All(UsesOnlyGate))
             return written;
-        var entries = JsonElement.Parse(json).GetProperty("virtualServices").EnumerateArray();
+        var entries = document.GetProperty("virtualServices").EnumerateArray();
         var existing = current.VirtualServices.ToDictionary(service => service.Name, StringComparer.Ordinal);
         var services = written.VirtualServices.Zip(entries, (service, entry) =>
             existing.TryGetValue(service.Name, out var before) ? Fill(service, entry, before) : service);

@@ -41,7 +41,8 @@ public static class SparseJson
                 defaults[type.Type] = unset = FieldDefaults.Unset(type);
             foreach (var field in type.Properties.Where(field => members.ContainsKey(field.Name)))
             {
-                if (!FieldDefaults.IsRequired(field) && JsonNode.DeepEquals(members[field.Name], unset[field.Name]))
+                var isNeeded = FieldDefaults.IsRequired(field) || ImpliedFields.MustBeWritten(value, field.Name);
+                if (!isNeeded && JsonNode.DeepEquals(members[field.Name], unset[field.Name]))
                     members.Remove(field.Name);
                 else
                     Prune(members[field.Name], field.Get?.Invoke(value), defaults);

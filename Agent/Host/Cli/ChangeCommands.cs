@@ -29,7 +29,7 @@ internal static class ChangeCommands
         // Standard input may be anybody's file, so it is not remembered.
         var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
         var applied = TopologyInput.Read(file);
-        var meant = OmittedForwarding.Fill(applied.ApplyTo(session.Topology), applied.Json, session.Topology);
+        var meant = applied.ApplyTo(session.Topology);
         foreach (var kept in applied.Kept(meant))
             Terminal.Note($"warning: {kept.Message}");
         var (plan, revision) = await session.ApplyAsync(meant, file: file);
@@ -45,7 +45,7 @@ internal static class ChangeCommands
         var draft = DraftOf(session);
         edit(draft);
         var json = draft.Document.ToJsonString();
-        return session.ApplyAsync(OmittedForwarding.Fill(TopologyInput.ReadEdited(json), json, session.Topology));
+        return session.ApplyAsync(OmittedFields.Fill(TopologyInput.ReadEdited(json), json, session.Topology));
     }
 
     public static async Task RollbackAsync(ChangeSession session)

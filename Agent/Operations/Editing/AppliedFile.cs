@@ -7,14 +7,16 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Operations.Editing;
 
 /// <summary>
-/// A file does not know of the work that has begun since it was written. So it leaves drains, maintenance and a node's time out of
-/// service as a rollback does (<see cref="RollbackTarget"/>), except for the fields that its author has set.
+/// A file does not know of the work that has begun since it was written. So it leaves that <see cref="WorkInProgress"/>
+/// as it is, except for the fields that its author has set.
 /// </summary>
 /// <param name="Written">Its rules have not been checked yet.</param>
 /// <param name="Json">The text from which it was read. Only that tells an omitted field from a false one.</param>
 /// <param name="Stamp">The comment that it has if it began as a YAML export.</param>
 internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportStamp? Stamp)
 {
+    private const string StopCode = ExclusionReason.Disabled;
+
     /// <summary>A full export lists these for every node, whatever their values.</summary>
     private static readonly string[] ExportedNodeFields = ["priority", "votes", "roles", "addresses", "standby", "maintenance"];
 
@@ -31,10 +33,11 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
     {
         if (IsUnchangedExport)
             return RestoreTo(current);
+        var filled = OmittedFields.Fill(Written, Json, current);
         // An export of today's topology has shown the work to its author, who may have deleted those lines in order to end it.
         var hasSeenWork = Stamp is not null && Stamp == ContentOf(current);
         if (hasSeenWork || !CanBeMatched)
-            return Written;
+            return filled;
 
         var document = JsonElement.Parse(Json);
         var nodes = Written.Nodes.Zip(Entries(document, "nodes")).ToList();
@@ -42,11 +45,12 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
         foreach (var (node, entry) in nodes)
             decided = WithNodeAsSet(decided, node, entry);
         decided = WithDrainsAsSet(decided, document, except: DrainsUnknownToExport(current, nodes));
-        return WithStateOf(decided, current);
+        return WithStateOf(filled, WithStopsAsSet(decided, document), current);
     }
 
     /// <summary>The same for a file in which no person has set any of these fields.</summary>
-    public ClusterTopology RestoreTo(ClusterTopology current) => CanBeMatched ? WithStateOf(current, current) : Written;
+    public ClusterTopology RestoreTo(ClusterTopology current) =>
+        CanBeMatched ? WithStateOf(OmittedFields.Fill(Written, Json, current), current, current) : Written;
 
     /// <summary>Names the work that goes on although the file does not have it. No diff shows that.</summary>
     /// <param name="meant">From <see cref="ApplyTo"/> or <see cref="RestoreTo"/>, which keep the order of the lists.</param>
@@ -68,6 +72,17 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
         {
             if (one.Server.Drain && !written.Server.Drain && !drainedWithNode.Contains(one.Name))
                 yield return Warning(OperationKind.Drain, $"{one.Name} stays drained. To end that, use undrain.");
+        }
+
+        foreach (var (written, group) in asked.Groups.Zip(meant.Groups))
+        {
+            if (group.Disabled && !written.Disabled)
+                yield return Warning(StopCode, $"{group.Name} stays stopped. To end that, use start.");
+            foreach (var (entry, resource) in written.Resources.Zip(group.Resources))
+            {
+                if (resource.Disabled == true && entry.Disabled != true)
+                    yield return Warning(StopCode, $"{resource.Name} stays stopped. To start it, set disabled: false.");
+            }
         }
     }
 
@@ -115,13 +130,28 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
         return ServiceEdits.Undrain(drained, namesByDrain[false].Except(except, StringComparer.Ordinal));
     }
 
-    /// <summary>A rollback revives a service whose servers are all drained. A file that is applied on a schedule must not.</summary>
-    private ClusterTopology WithStateOf(ClusterTopology decided, ClusterTopology current)
+    /// <summary>The result has the document's groups, each stopped as the document says or, if it is silent, as it is now.</summary>
+    private ClusterTopology WithStopsAsSet(ClusterTopology topology, JsonElement document)
     {
-        var emptied = current.VirtualServices.Where(service => !RollbackTarget.HasServer(service))
+        var stops = WorkInProgress.WithStops(Written, topology).Groups;
+        var groups = Written.Groups.Zip(stops, Entries(document, "groups")).Select(one => AsSet(one.First, one.Second, one.Third));
+        return topology with { Groups = [.. groups] };
+
+        static Group AsSet(Group written, Group kept, JsonElement entry) => written with
+        {
+            Disabled = Has(entry, "disabled") ? written.Disabled : kept.Disabled,
+            Resources = [.. written.Resources.Zip(kept.Resources, Entries(entry, "resources"))
+                .Select(one => Has(one.Third, "disabled") ? one.First : one.Second)],
+        };
+    }
+
+    /// <summary>A rollback revives a service whose servers are all drained. A file that is applied on a schedule must not.</summary>
+    private static ClusterTopology WithStateOf(ClusterTopology asked, ClusterTopology decided, ClusterTopology current)
+    {
+        var emptied = current.VirtualServices.Where(service => !WorkInProgress.HasServer(service))
             .Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
         var staying = ServiceServer.All(decided).Where(one => one.Server.Drain && emptied.Contains(one.Service.Name));
-        return ServiceEdits.Drain(RollbackTarget.WithState(Written, decided), staying.Select(one => one.Name));
+        return ServiceEdits.Drain(WorkInProgress.Keep(asked, decided), staying.Select(one => one.Name));
     }
 
     private static bool Has(JsonElement entry, string field) => entry.TryGetProperty(field, out _);

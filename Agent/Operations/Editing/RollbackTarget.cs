@@ -1,25 +1,21 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Editing;
 
-/// <summary>
-/// Drains, maintenance and a node's time out of service are stored in the topology, but they describe work that is going on now.
-/// A rollback leaves them as they are, and so does an <see cref="AppliedFile"/>.
-/// </summary>
+/// <summary>What a rollback commits: the earlier revision, with today's <see cref="WorkInProgress"/>.</summary>
 internal static class RollbackTarget
 {
     /// <summary>
-    /// If they are the only difference and the newest revision changed nothing else, the rollback can only be meant for them. So a
+    /// If that work is the only difference and the newest revision changed nothing else, the rollback can only be meant for it. So a
     /// rollback that is repeated changes nothing.
     /// </summary>
     /// <param name="previous">The revision before the current one.</param>
     public static ClusterTopology Of(ClusterTopology old, ClusterTopology current, ClusterTopology previous)
     {
-        var (kept, now) = (WithState(old, current), CanonicalJson.Write(current));
-        return CanonicalJson.Write(kept) == now && CanonicalJson.Write(WithState(previous, current)) == now ? old : kept;
+        var (kept, now) = (WorkInProgress.Keep(old, current), CanonicalJson.Write(current));
+        return CanonicalJson.Write(kept) == now && CanonicalJson.Write(WorkInProgress.Keep(previous, current)) == now ? old : kept;
     }
 
     /// <summary>The nodes that the rollback returns to service, and the work that goes on although the old revision lacks it.</summary>
@@ -34,38 +30,4 @@ internal static class RollbackTarget
         .Select(e => Sentence.Reported(e.Data.GetValueOrDefault("reason")))
         .Select(harm => (Sentence)$"This restores revision {revision}, which was rolled back because it did harm: {harm}")
         .Take(1);
-
-    public static bool HasServer(VirtualService service) => service.RealServers.Any(server => server is { Drain: false, Weight: > 0 });
-
-    public static ClusterTopology WithState(ClusterTopology old, ClusterTopology current)
-    {
-        var services = current.VirtualServices.ToLookup(service => service.Name, StringComparer.Ordinal);
-        return old with
-        {
-            Nodes = [.. old.Nodes.Select(node =>
-                current.Nodes.FirstOrDefault(n => n.Name == node.Name) is { } now ? WithState(node, now) : node)],
-            VirtualServices = [.. old.VirtualServices.Select(s => services[s.Name].FirstOrDefault() is { } now ? WithDrains(s, now) : s)],
-        };
-    }
-
-    private static Node WithState(Node old, Node current)
-    {
-        var wasInOwnStandby = old.Standby && old.OutOfService?.Standby != true;
-        return old with
-        {
-            Maintenance = current.Maintenance,
-            Standby = current.OutOfService is null ? wasInOwnStandby : current.Standby,
-            OutOfService = current.OutOfService,
-        };
-    }
-
-    /// <summary>Not if that would leave the service without a real server.</summary>
-    private static VirtualService WithDrains(VirtualService old, VirtualService current)
-    {
-        var drains = current.RealServers.ToLookup(s => IpvsCompiler.ServerName(current, s), s => s.Drain, StringComparer.Ordinal);
-        var servers = old.RealServers.Select(s =>
-            s with { Drain = drains[IpvsCompiler.ServerName(old, s)].FirstOrDefault(s.Drain) }).ToList();
-        var kept = old with { RealServers = servers };
-        return HasServer(kept) ? kept : old;
-    }
 }

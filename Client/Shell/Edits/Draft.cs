@@ -57,6 +57,24 @@ internal sealed class Draft(JsonObject document)
         };
     }
 
+    /// <summary>A portal keeps the work that a document omits, but an edit that removes such a field means to end it.</summary>
+    public void SpellOutRemovedWork()
+    {
+        foreach (var node in document.All("nodes"))
+        {
+            node["maintenance"] ??= false;
+            node["standby"] ??= false;
+            node.TryAdd("outOfService", null);
+        }
+
+        foreach (var server in document.All("virtualServices").SelectMany(service => service.All("realServers")))
+            server["drain"] ??= false;
+        foreach (var group in document.All("groups"))
+            group["disabled"] ??= false;
+        foreach (var resource in document.Resources())
+            resource.TryAdd("disabled", null);
+    }
+
     public ClusterTopology Topology()
     {
         try

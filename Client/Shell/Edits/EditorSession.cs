@@ -101,7 +101,7 @@ internal sealed class EditorSession
         var parsed = CanonicalJson.Parse(resolved.Json);
         if (parsed.Topology is null)
             return (null, [.. parsed.Problems]);
-        var edited = OmittedForwarding.Fill(parsed.Topology, resolved.Json, _before);
+        var edited = OmittedFields.Fill(parsed.Topology, resolved.Json, _before);
         var problems = TopologyRules.CheckChange(edited, _before);
         return (edited, TopologyRules.Forbid(problems) ? [.. problems.Where(problem => problem.Severity == "error")] : []);
     }

@@ -14,8 +14,7 @@ namespace ClusterPortal.Client.Shell.PortalCommands;
 /// <summary>plan and apply.</summary>
 internal static class TopologyCommands
 {
-    // The end of the query, which says what becomes of today's drains, maintenance and nodes out of service.
-    private const string KeepNothing = "";
+    // The end of the query, which says what becomes of today's drains, maintenance, stops and nodes out of service.
     private const string KeepUnlisted = "&keep=unlisted";
     private const string KeepAll = "&keep=all";
 
@@ -61,14 +60,15 @@ internal static class TopologyCommands
         var current = await session.Portal.SendAsync(new(HttpMethod.Get, path));
         var draft = await DraftAsync(session, path);
         edit(draft);
+        draft.SpellOutRemovedWork();
         var (cluster, file) = ($"{current.Json["name"]}", TopologyFile.Edited(draft.Document.ToJsonString()));
-        var forecast = await ForecastAsync(session, cluster, file, current, KeepNothing);
+        var forecast = await ForecastAsync(session, cluster, file, current, KeepUnlisted);
         if (session.Args.GetValue(Flags.DryRun))
             Show(session, forecast, $"No changes: {cluster} has these settings already.", file: file);
         else if (forecast.Plan.Changes.Count == 0)
             Report(session, cluster, "unchanged", current.Json["revision"]);
         else
-            await ChangeAsync(session, new Change(file, cluster, current, forecast, KeepNothing), bases: null);
+            await ChangeAsync(session, new Change(file, cluster, current, forecast, KeepUnlisted), bases: null);
     }
 
     /// <summary>Prints a plan that is not carried out.</summary>
@@ -210,6 +210,7 @@ internal static class TopologyCommands
     {
         /// <value>A restored export still says "drain: false". That counts once the file is edited, and must then be noticed.</value>
         public bool StaysOutdated =>
-            Keep == KeepAll && Forecast.Plan.Problems.Any(problem => problem.Code is OperationKind.Drain or OperationKind.Maintenance);
+            Keep == KeepAll && Forecast.Plan.Problems.Any(problem =>
+                problem.Code is OperationKind.Drain or OperationKind.Maintenance or ExclusionReason.Disabled);
     }
 }

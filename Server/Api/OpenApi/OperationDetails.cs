@@ -41,8 +41,8 @@ public sealed class OperationDetails : IOperationFilter
         ["allow"] = "The worst effect that you accept: none, interruption (restarts and moves) or stop (the default). "
             + "A worse one gets 409 with impacts, and nothing is changed.",
         ["accept"] = "The consent of the plan that you have seen. If the request would now do anything worse, it gets 409.",
-        ["keep"] = "Keep today's drains, maintenance and nodes out of service. unlisted: unless the document sets those fields. "
-            + "all: whatever it says. Default: all for an unchanged YAML export; any other document replaces them.",
+        ["keep"] = "Keep today's drains, maintenance, stops and nodes out of service. unlisted: unless the document sets those fields. "
+            + "all: whatever it says. Default: all for an unchanged YAML export, and otherwise unlisted.",
         ["force"] = "Proceed even if VIPs are up.",
         ["planned"] = "true: only planned moves. false: only the other incidents.",
         ["subject"] = "Only those of this group or virtual service.",

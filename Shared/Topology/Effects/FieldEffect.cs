@@ -7,7 +7,22 @@ namespace ClusterPortal.Shared.Topology.Effects;
 /// <param name="Field">Its path within the part, as in <c>persistence/netmask</c>.</param>
 internal sealed record FieldEffect<T>(string Field, Func<T, bool> Misleads, Func<T, Sentence> Warning)
 {
-    public string Code { get; init; } = "no-effect";
+    public string Code { get; init; } = MisleadingField.NoEffect;
+
+    public Effect Effect { get; init; } = Effect.None;
+}
+
+/// <summary>What a misleading field still does. That decides whether a new one is refused.</summary>
+internal enum Effect
+{
+    /// <summary>The cluster behaves the same without it.</summary>
+    None,
+
+    /// <summary>It is written to the IPVS table, where nothing reads it. An import keeps it, in order to reproduce that table.</summary>
+    OnlyInTable,
+
+    /// <summary>It works, but not as fully as its author may think.</summary>
+    Partial,
 }
 
 /// <summary>The rows for one kind of part.</summary>

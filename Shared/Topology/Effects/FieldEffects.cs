@@ -4,8 +4,8 @@ using ClusterPortal.Shared.Ipvs;
 namespace ClusterPortal.Shared.Topology.Effects;
 
 /// <summary>
-/// Where each field of a virtual service, real server, check and director has an effect. A field that is set elsewhere gets a warning.
-/// A test fails for a field that is missing here.
+/// Where each field of a virtual service, real server, check and director has an effect. A field that is set elsewhere is refused, or
+/// gets a warning if it is stored. A test fails for a field that is missing here.
 /// </summary>
 internal static class FieldEffects
 {
@@ -35,7 +35,8 @@ internal static class FieldEffects
             new("protocol", use => use.Service is { Fwmark: not null, Protocol: not IpvsProtocol.Tcp },
                 _ => $"protocol has no effect with fwmark: the firewall rules decide which packets get the mark. Remove it."),
             new("schedulerFlags", use => use.Service.SchedulerFlags.Any(flag => IsUnread(flag, use.Service.Scheduler)),
-                _ => $"Only the schedulers sh and mh read flag-1 and flag-2, and none reads flag-3. Remove the flag."),
+                _ => $"Only the schedulers sh and mh read flag-1 and flag-2, and none reads flag-3. Remove the flag.")
+            { Effect = Effect.OnlyInTable },
             new("fallback", use => use.Service is { Fallback: not null, Check.Type: CheckType.Off },
                 _ => $"The fallback is not used while the service's check is off. Remove it, or choose another type of check."),
             new("slowStartSeconds", use => use.Service.SlowStartSeconds > 0 && !HasSlowStart(use.Service.Scheduler),
@@ -46,7 +47,8 @@ internal static class FieldEffects
             new("slowStartSeconds",
                 use => use.Service is { SlowStartSeconds: > 0, Scheduler: "sh" or "mh" } && HasSmallWeight(use.Service),
                 use => $"With the scheduler {use.Service.Scheduler}, slow start raises a server's weight from 1, "
-                    + $"so it has few steps with a weight below 10, and no effect with weight 1. Use weights such as 100."),
+                    + $"so it has few steps with a weight below 10, and no effect with weight 1. Use weights such as 100.")
+            { Effect = Effect.Partial },
             new("clientCheck", use => use is { Service.ClientCheck: not null, Holder.ClientCheck.Type: CheckType.Off },
                 use => $"The group {use.Holder!.Name} has turned its client tests off, so this check does not run."),
         ]);
@@ -60,7 +62,8 @@ internal static class FieldEffects
         Rows:
         [
             new("weight", use => IpvsSchedulers.IgnoresWeights(use.Service.Scheduler) && use.Server.Weight > use.LowestWeight,
-                use => $"The scheduler {use.Service.Scheduler} treats all weights above 0 alike. Use wlc or wrr, or equal weights."),
+                use => $"The scheduler {use.Service.Scheduler} treats all weights above 0 alike. Use wlc or wrr, or equal weights.")
+            { Effect = Effect.OnlyInTable },
         ]);
 
     public static FieldTable<DirectorUse> Director { get; } = new(
@@ -77,9 +80,10 @@ internal static class FieldEffects
             new("conntrack", use => use is { Director.Conntrack: true, Kernel.OneWayService: not null },
                 use => $"Behind a stateful firewall, conntrack stops the traffic of {use.Kernel.OneWayService!.Name}, whose replies bypass "
                     + $"the director. Remove conntrack unless masq needs it, and exempt that service from connection tracking.")
-            { Code = "conntrack-one-way" },
+            { Code = "conntrack-one-way", Effect = Effect.Partial },
             new("conntrack", use => use is { Director.Conntrack: not null, Kernel.ConntrackDiffers: true },
-                _ => $"Another director sets conntrack to the opposite, and a kernel has one value for all services. Use the same value."),
+                _ => $"Another director sets conntrack to the opposite, and a kernel has one value for all services. Use the same value.")
+            { Effect = Effect.Partial },
             Longest("tcpSeconds", timeouts => timeouts.TcpSeconds),
             Longest("tcpFinSeconds", timeouts => timeouts.TcpFinSeconds),
             Longest("udpSeconds", timeouts => timeouts.UdpSeconds),

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Topology.Effects;
 
 namespace ClusterPortal.Shared.Topology.Rules;
 
@@ -13,8 +14,9 @@ internal static class ClientCheckRules
             if (group.MoveWhenNotServed == true
                 && (group.OnEveryMember || group.ClientCheck is { Type: CheckType.Off } || !group.Resources.Any(r => r is IpResource)))
             {
-                findings.Warning($"/groups/{i}/moveWhenNotServed", "no-effect",
-                    $"moveWhenNotServed has no effect on a clone, or on a group without a VIP that is tested. Remove it.");
+                var field = new MisleadingField($"/groups/{i}/moveWhenNotServed", MisleadingField.NoEffect, Effect.None,
+                    () => $"moveWhenNotServed has no effect on a clone, or on a group without a VIP that is tested. Remove it.");
+                EffectRules.Report(field, findings);
             }
 
             if (group.ClientCheck is not { } check || check.Type == CheckType.Off)

@@ -18,6 +18,9 @@ internal sealed class Findings(ClusterTopology topology)
     /// <value>Whether the stored cluster already breaks a rule that earlier releases lacked. Always, unless a change is checked.</value>
     public Func<Func<ClusterTopology, bool>, bool> StoredHas { get; set; } = _ => true;
 
+    /// <value>Null unless a change is checked.</value>
+    public NewSettings? NewSettings { get; set; }
+
     /// <summary>Runs rules until they end, have found as many errors as are shown, or find the cluster too large.</summary>
     public static IReadOnlyList<ValidationProblem> Of(ClusterTopology topology, Action<Findings> rules)
     {

@@ -13,6 +13,8 @@ namespace ClusterPortal.Server.Tests.Cli;
 [Trait("Suite", "extended")]
 public sealed class WorkInProgressTests(PortalFixture portal) : IAsyncLifetime
 {
+    private const string Json = "application/json";
+
     private readonly CliUser _user = new();
     private readonly string _name = Samples.Name();
 
@@ -85,13 +87,14 @@ public sealed class WorkInProgressTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_PUT_keeps_the_work_on_request_and_for_an_unchanged_export()
+    public async Task A_PUT_keeps_the_work_that_it_does_not_mention()
     {
         using var admin = portal.Admin();
         var exported = JsonNode.Parse(await admin.GetStringAsync($"/api/v1/clusters/{_name}/export/yaml"))![0]!["text"];
         await SaveAsync(Busy);
 
         await PutAsync("", $"{exported}", "application/yaml");
+        await PutAsync("", SparseJson.Write(Idle));
         await PutAsync("?keep=unlisted", SparseJson.Write(Idle));
         await PutAsync("?keep=all", CanonicalJson.Write(Idle));
         await PutAsync("?keep=everything", SparseJson.Write(Idle), expected: HttpStatusCode.BadRequest);
@@ -99,14 +102,30 @@ public sealed class WorkInProgressTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Any_other_PUT_replaces_everything_and_its_plan_warns()
+    public async Task So_does_the_PUT_of_a_part_but_a_patch_can_remove_the_field()
     {
-        await SaveAsync(Busy);
+        const string server = "/virtual-services/http/real-servers/192.0.2.22:80";
+        var stopped = Busy with { Groups = [Busy.Groups[0] with { Disabled = true }] };
+        var file = JsonNode.Parse(SparseJson.Write(Idle))!;
+        await SaveAsync(stopped);
 
-        var plan = await PutAsync("?dryRun=true", SparseJson.Write(Idle));
-        Assert.Contains("returns lb1 to service", $"{plan["problems"]}", StringComparison.Ordinal);
-        await PutAsync("", SparseJson.Write(Idle));
-        AssertStored(Idle);
+        await SendAsync(HttpMethod.Put, "/nodes/lb1", $"{file["nodes"]![0]}");
+        await SendAsync(HttpMethod.Put, "/groups/vip", $"{file["groups"]![0]}");
+        await SendAsync(HttpMethod.Put, server, """{"address":"192.0.2.22"}""");
+        AssertStored(stopped);
+        await SendAsync(HttpMethod.Patch, server, """{"drain":null}""");
+        AssertStored(ServiceEdits.Undrain(stopped, "http/192.0.2.22:80"));
+    }
+
+    [Fact]
+    public async Task A_pipeline_does_not_start_a_stopped_group()
+    {
+        await _user.OkAsync("stop", "vip");
+        await _user.OkAsync("apply", "-f", _user.Write("c.json", Edited(SparseJson.Write(Idle))));
+        Assert.True(portal.Live.Find(_name)!.Head.Topology.Groups[0].Disabled);
+
+        await _user.OkAsync("edit", "--remove", "/groups/vip/disabled");
+        AssertStored(Idle with { Description = "edited" });
     }
 
     private static string Edited(string text) => text.Replace("first", "edited", StringComparison.Ordinal);
@@ -120,11 +139,14 @@ public sealed class WorkInProgressTests(PortalFixture portal) : IAsyncLifetime
         answer.EnsureSuccessStatusCode();
     }
 
-    private async Task<JsonNode> PutAsync(
-        string query, string body, string type = "application/json", HttpStatusCode expected = HttpStatusCode.OK)
+    private Task<JsonNode> PutAsync(string query, string body, string type = Json, HttpStatusCode expected = HttpStatusCode.OK) =>
+        SendAsync(HttpMethod.Put, "/topology" + query, body, type, expected);
+
+    private async Task<JsonNode> SendAsync(
+        HttpMethod method, string path, string body, string type = Json, HttpStatusCode expected = HttpStatusCode.OK)
     {
         using var admin = portal.Admin();
-        using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{_name}/topology{query}");
+        using var request = new HttpRequestMessage(method, $"/api/v1/clusters/{_name}{path}");
         request.Content = new StringContent(body, Encoding.UTF8, type);
         request.Headers.Add("If-Match", portal.Live.Find(_name)!.Head.ETag);
         using var answer = await admin.SendAsync(request);

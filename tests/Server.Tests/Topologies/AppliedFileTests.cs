@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Topologies;
 
-/// <summary>What a file does to drains, maintenance and a node that is out of service.</summary>
+/// <summary>What a file does to drains, maintenance, stops and a node that is out of service.</summary>
 public sealed class AppliedFileTests
 {
     private const string Web1 = "http/192.0.2.21:80";
@@ -38,6 +38,28 @@ public sealed class AppliedFileTests
         AssertSame(ServiceEdits.Undrain(Busy, Web1), Setting(Web1Entry + "/drain", false).ApplyTo(Busy));
         AssertSame(Busy, Read(SparseJson.Write(Busy)).ApplyTo(Idle));
         AssertSame(Busy, Read(CanonicalJson.Write(Busy)).ApplyTo(Busy));
+    }
+
+    [Fact]
+    public void A_stop_lasts_until_a_file_sets_its_field()
+    {
+        var group = Idle.Groups[0];
+        var stopped = Idle with { Groups = [group with { Disabled = true }] };
+        var table = group.Resources[1] with { Disabled = true };
+        var withoutTable = Idle with { Groups = [group with { Resources = [group.Resources[0], table] }] };
+        var file = Read(SparseJson.Write(Idle));
+
+        Assert.All([stopped, withoutTable], current =>
+        {
+            AssertSame(current, file.ApplyTo(current));
+            AssertSame(current, Export(Idle).ApplyTo(current));
+            AssertSame(current, Read(SparseJson.Write(current)).ApplyTo(Idle));
+            AssertSame(current, RollbackTarget.Of(Idle, current with { Description = "later" }, current));
+            AssertSame(Idle, RollbackTarget.Of(Idle, current, Idle));
+            Assert.Contains("stays stopped", Assert.Single(file.Kept(current)).Message, StringComparison.Ordinal);
+        });
+        AssertSame(Idle, Setting("/groups/0/disabled", false).ApplyTo(stopped));
+        Assert.False(Setting("/groups/0/resources/1/disabled", false).ApplyTo(withoutTable).Groups[0].Resources[1].Disabled);
     }
 
     [Fact]
@@ -80,7 +102,7 @@ public sealed class AppliedFileTests
     {
         var file = Setting(Web1Entry + "/address", "web1");
 
-        Assert.Same(file.Written, file.ApplyTo(Busy));
+        AssertSame(file.Written, file.ApplyTo(Busy));
         Assert.Same(file.Written, file.RestoreTo(Busy));
         Assert.Empty(file.Kept(file.Written));
     }

@@ -109,7 +109,7 @@ public class HeartbeatImportTests
 
     [Theory]
     [InlineData("53", "real=10.0.0.2:53 gate\n\tchecktype=connect", CheckType.Ping, null, 3_000)]
-    [InlineData("8080", "real=10.0.0.2:8080 gate", CheckType.On, null, 3_000)]
+    [InlineData("8080", "real=10.0.0.2:8080 gate", CheckType.On, null, 5_000)]
     [InlineData("80", "real=10.0.0.2:81 gate", CheckType.Negotiate, 81, 3_000)]
     [InlineData("8080", "real=10.0.0.2 gate\n\tservice=http", CheckType.Negotiate, 80, 3_000)]
     [InlineData("80", "real=10.0.0.2:80 gate\n\tchecktype=connect\n\tnegotiatetimeout=9", CheckType.Connect, null, 9_000)]

@@ -36,15 +36,15 @@ public class FieldEffectTests
     }
 
     [Theory]
-    [InlineData("{service: http, request: /health, statuses: '200'}", "service request statuses", "use it with type: negotiate.")]
-    [InlineData("{request: /health}", "request", "type: negotiate; service: http, https")]
+    [InlineData("{type: connect, service: http, request: /health, statuses: '200'}", "service request statuses", "with type: negotiate.")]
+    [InlineData("{type: connect, request: /health}", "request", "type: negotiate; service: http, https")]
     [InlineData("{type: negotiate, service: http, request: /, receive: ok, login: a, password: b, method: GET}", "", "")]
     [InlineData("{type: negotiate, service: http, password: b}", "password", "with login")]
     [InlineData("{type: negotiate, service: mysql, request: select 1, receive: '1', database: d}", "receive", "with service: http")]
     [InlineData("{type: negotiate, service: ftp, receive: ok}", "receive", "with request")]
     [InlineData("{type: negotiate, service: smtp, request: x}", "request", "with service: http")]
     [InlineData("{type: ping, port: 80}", "port", "connect (TCP)")]
-    [InlineData("{command: [/bin/true]}", "command", "type: command")]
+    [InlineData("{type: connect, command: [/bin/true]}", "command", "type: command")]
     public void A_check_is_told_what_its_fields_need(string yaml, string fields, string advice)
     {
         var document = $"name: web\nvirtualServices: [{{ name: http, check: {yaml} }}]";

@@ -77,8 +77,7 @@ internal sealed class FileChange(StateDirectory state, ClusterFiles files, TextW
 
         var file = files.ReadTopology();
         var applied = TopologyInput.Read(file);
-        var filled = OmittedForwarding.Fill(applied.ApplyTo(held.Topology), applied.Json, held.Topology);
-        var (meant, _) = TopologyInput.Check(filled, held.Topology, file);
+        var (meant, _) = TopologyInput.Check(applied.ApplyTo(held.Topology), held.Topology, file);
         var record = Note(DigestOf(applied.Written));
         if (record.IsVolatile)
             LastingState.RequireNone(meant, Node);
