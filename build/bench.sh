@@ -39,7 +39,7 @@ usage: ./portal bench VERB
   dashboard [N...] [fleet]
                    measure event latency, cost and page size with N open dashboards, and with "fleet" the list and the search
                    of 300 clusters with three years of history (default: 1 50 200 fleet)
-  portal [ROW...] [--agents 5000] [--protocol current|released] [--peer CHECKOUT]
+  portal [ROW...] [--agents 5000] [--peer CHECKOUT]
                    measure portals with simulated agents; rows: cpu, memory, wal, replicas, weight, ack, restart, enrol;
                    more sizes: --nodes 5, --seconds 60, --warm-up 30, --saves 100, --services 1000,10000
 TEXT

@@ -47,7 +47,7 @@ soak() {
     standbys) soak_standbys "$@" ;;
     compose) soak_compose ;;
     routed) soak_routed ;;
-    *) soak_alias "$kind" "$@" ;;
+    *) soak_usage >&2; fail "There is no verb \"soak $kind\"." ;;
   esac
 }
 

@@ -14,7 +14,7 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
 
     public string? FailedOn { get; init; }
 
-    /// <value>Null where the agent does not say: for an address, and in the first release.</value>
+    /// <value>Null for an address, of which the agent does not say it.</value>
     public DateTimeOffset? FailedAt { get; init; }
 
     public bool IsHeld { get; init; }

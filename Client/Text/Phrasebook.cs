@@ -4,27 +4,21 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Text;
 
-/// <summary>Translates messages by their keys. Only text without a key is left to <see cref="ReleasedMessages"/>.</summary>
+/// <summary>Translates messages by their keys.</summary>
 public sealed class Phrasebook
 {
     private static readonly ConcurrentDictionary<string, Phrasebook?> Books = new(StringComparer.Ordinal);
 
     private readonly Dictionary<string, string> _translations;
-    private readonly ReleasedMessages _released;
 
-    private Phrasebook(Dictionary<string, string> translations) => (_translations, _released) = (translations, new(translations));
+    private Phrasebook(Dictionary<string, string> translations) => _translations = translations;
 
     /// <value>Null for English, and for any language without translations.</value>
     private static Phrasebook? Current =>
         Books.GetOrAdd(CultureInfo.CurrentUICulture.Name, static name => Of(CultureInfo.GetCultureInfo(name)));
 
     /// <summary>In the reader's language; null if the text is to be shown as it is.</summary>
-    public static string? Find(string text)
-    {
-        if (text.Length == 0 || Current is not { } book)
-            return null;
-        return KeyedText.Of(text) is { } message ? Find(message) : book._released.Translate(text);
-    }
+    public static string? Find(string text) => Current is not null && KeyedText.Of(text) is { } message ? Find(message) : null;
 
     /// <summary>Null if its English is to be shown: it has no key, or one that is unknown here, as from a newer agent.</summary>
     public static string? Find(KeyedMessage message)
@@ -50,11 +44,7 @@ public sealed class Phrasebook
     private string? Translate(KeyedMessage message, ref bool translated)
     {
         if (message is { Key: KeyedMessage.LegacyKey, Args: [{ Text: { } english }] })
-        {
-            var found = _released.Translate(english);
-            translated |= found is not null;
-            return found ?? english;
-        }
+            return english;
 
         var arguments = new List<string>();
         foreach (var argument in message.Args ?? [])

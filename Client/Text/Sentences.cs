@@ -108,8 +108,7 @@ public static class Sentences
         if (sentence.ResourceNotFound)
             return warning;
         // The message of a warning covers all of its text, the first word included.
-        var what = parts.Length == 1 ? ""
-            : KeyedText.Of(warning) is null ? Phrasebook.Tell(parts[1]) : Phrasebook.Tell(warning).Split(' ', 2)[^1];
+        var what = parts.Length == 1 ? "" : Phrasebook.Tell(warning).Split(' ', 2)[^1];
         return localizer.Say("Warning_" + parts[0], ("what", what));
     }
 
@@ -123,10 +122,8 @@ public static class Sentences
             return localizer.Warning(value);
         if (name == "verb")
             return localizer.Word("Verb", value);
-        if (name is "detail" or "what" or "operation" or "result")
-            return Phrasebook.Tell(value);
         return name.EndsWith("Ms", StringComparison.Ordinal) && double.TryParse(value, CultureInfo.InvariantCulture, out var ms)
             ? ms.ToString(ms < 1_000 ? "0.#" : "0", CultureInfo.InvariantCulture)
-            : Phrasebook.Tell(KeyedText.OrVerbatim(value));
+            : Phrasebook.Tell(value);
     }
 }

@@ -35,11 +35,11 @@ public static class Sessions
         return http.SignInAsync(SchemeName, new(identity), new() { ExpiresUtc = until, AllowRefresh = until is null });
     }
 
-    /// <summary>Null: no session. Cookies of the first release have no id, so those of one account count as one session.</summary>
+    /// <summary>Null: no session.</summary>
     public static Guid? IdOf(ClaimsPrincipal user)
     {
         return user.Identity?.AuthenticationType == SchemeName
-            && Guid.TryParse(user.FindFirstValue(Session) ?? user.FindFirstValue(ClaimTypes.NameIdentifier), out var id) ? id : null;
+            && Guid.TryParse(user.FindFirstValue(Session), out var id) ? id : null;
     }
 
     /// <summary>The client's address, for a dashboard page, which has no request.</summary>

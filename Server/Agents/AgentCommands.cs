@@ -23,7 +23,7 @@ public sealed class AgentCommands(AgentConnections connections, RemoteAgents rem
         {
             null => Answers.Not<CommandResult>(Codes.Unreachable, $"The agent of {node} did not answer within {timeout.TotalSeconds:0} s. It may still have run the command; check the cluster's status."),
             { Ok: false } => new(result, PortalError.Of(Codes.Conflict, result.Error is { } error
-                ? (Sentence)$"{KeyedText.OrLegacy(error)}"
+                ? (Sentence)$"{error}"
                 : $"{node} found a problem.")),
             _ => Answers.Ok(result),
         };

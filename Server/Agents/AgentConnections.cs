@@ -59,7 +59,7 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
 
     internal Task Recheck { get; set; } = Task.CompletedTask;
 
-    /// <value>What it was told last; null: it takes no pace.</value>
+    /// <value>What it was told last; null: it is a probe, or has not been welcomed.</value>
     public ReportPace? Pace { get; set; }
 
     /// <value>Of a probe: its URL, and the hash of the revision whose targets it was given last.</value>

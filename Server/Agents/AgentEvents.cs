@@ -44,7 +44,7 @@ public sealed class AgentEvents(
         return agents.LastSequence(agent.Id);
     }
 
-    /// <summary>A probe before 0.7.0 has only its wall clock.</summary>
+    /// <summary>A gap that a probe stored before its upgrade to 0.7.0 has only the wall clock.</summary>
     private NodeEvent Dated(NodeEvent gap, TimeSpan behind)
     {
         var ended = clock.Now.At(Microseconds.Since1970(gap.At) + (long)behind.TotalMicroseconds);

@@ -82,7 +82,7 @@ public sealed class AgentHub(
 
         if (!await reception.AdmitAsync(agent, hello, Context.ConnectionAborted))
             return bare with { WantsState = true };
-        Me.Pace ??= hello.TakesPace ? ReportPace.EverySecond : null;
+        Me.Pace ??= ReportPace.EverySecond;
         var head = Me.Welcome(hello, () => reception.HeadOf(agent));
         var revision = head.RevisionFor(agent.Node);
         var hasIt = (hello.RevisionNumber, hello.RevisionHash, hello.OnTrial) == (revision.Number, revision.Hash, revision.OnTrial);

@@ -38,11 +38,11 @@ public sealed partial class AgentReception(
             head = await ReconcileAsync(agent, hello, head, cancellationToken);
             if (head.Unknown.ContainsKey(agent.Id) || hello.KeyGeneration > head.Keys.Generation)
             {
-                if (hello is { KeyGeneration: not null, State: null })
+                if (hello.State is null)
                     return false;
                 _ = barrier.ArriveAsync(agent);
                 throw new HubException($"The portal's database lacks revision {hello.RevisionNumber}, which this node keeps running. "
-                    + "Upgrade the agent on one node, and the portal recovers it.");
+                    + "The portal cannot recover it from this node; its log says why.");
             }
         }
 
@@ -66,8 +66,6 @@ public sealed partial class AgentReception(
 
     private static void CheckWatcher(ClusterHead head, AgentRecord agent, AgentHello hello)
     {
-        if (!hello.CanWatch)
-            throw new HubException("This agent is too old to only watch a cluster. Upgrade it to 0.7.0 or later.");
         if (hello.RevisionNumber > 0)
         {
             throw new HubException("The portal's database is from before this cluster was taken over. Run "

@@ -18,13 +18,8 @@ public sealed class Pacing(AgentDirectory agents, IConfiguration configuration)
         ? most
         : throw new InvalidOperationException($"{Setting} must be 0 or more.");
 
-    private volatile bool _hasOlderReplica;
-
-    /// <value>A replica of the first release is running. It takes only a new report as a sign of life.</value>
-    public bool HasOlderReplica { get => _hasOlderReplica; set => _hasOlderReplica = value; }
-
     /// <value>Clusters that nobody watches report at the relaxed pace.</value>
-    public bool IsRelaxed => agents.Count > _fullUpTo && !HasOlderReplica;
+    public bool IsRelaxed => agents.Count > _fullUpTo;
 
     public ReportPace Of(LiveCluster cluster)
     {

@@ -1,7 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
@@ -66,11 +65,6 @@ public static class AlertConditions
     private static string KindOf(ClusterProblem problem) =>
         problem.Code is ProblemCode.NodePartitioned or ProblemCode.NodeObserving ? ProblemCode.NodeLost : problem.Code;
 
-    /// <summary>A portal before 0.4.0 has opened the problem's alert. It goes on, so that an upgrade sends nothing.</summary>
-    private static bool IsOpenWithoutItem(ClusterProblem problem, ClusterView view) => view.Status.Alerts.Open.Any(alert =>
-        alert.Item is null && alert.Kind == problem.Code && alert.Subject == problem.Subject
-        && alert.Data.TryGetValue("warning", out var warning) && WarningDescriptors.Of(warning).ItemOf(warning) == problem.Item);
-
     /// <param name="root">The fault that the problem follows from, if any.</param>
     private static ClusterAlert Of(ClusterProblem problem, ClusterProblem? root, ClusterView view, int silenceSeconds)
     {
@@ -80,7 +74,7 @@ public static class AlertConditions
         (string Name, string? Value)[] data =
         [
             ("reason", warning is null ? kind : NodeFault), ("subject", problem.Subject), ("nodes", string.Join(", ", problem.Nodes)),
-            ("item", IsOpenWithoutItem(problem, view) ? null : problem.Item),
+            ("item", problem.Item),
             ("severity", problem.Severity == ProblemSeverity.Critical ? Notice.Critical : Notice.Warning),
             ("message", problem.Message), ("remedy", problem.Remedy.Message),
             ("root", OriginMessage(problem, view)),

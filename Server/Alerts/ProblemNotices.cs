@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>Describes a stored alert. One that a portal before 0.3.0 opened has no message, severity or start in its data.</summary>
+/// <summary>Describes a stored alert.</summary>
 internal sealed class ProblemNotices(IAlertWording words)
 {
     private const int MostEffects = 10;
@@ -15,7 +15,7 @@ internal sealed class ProblemNotices(IAlertWording words)
         var id = FormattableString.Invariant(
             $"{cluster}/{ClusterProblem.KeyOf(alert.Kind, alert.Subject, alert.Item)}/{alert.OpenedAt.ToUnixTimeSeconds()}");
 
-        // The problem's message has only the code of a node's warning.
+        // The problem's message has only the code of a node's warning, and 0.2.0 stored no message.
         var summary = !alert.Data.ContainsKey("warning") && alert.Data.TryGetValue("message", out var message) ? message
             : words.Describe(new(0, cluster, "portal", 0, alert.OpenedAt, EventKind.AlertOpened, EventSeverity.Error, alert.Data));
         var since = alert.Data.TryGetValue("since", out var at) ? DateTimeOffset.Parse(at, CultureInfo.InvariantCulture) : alert.OpenedAt;

@@ -9,7 +9,7 @@ namespace ClusterPortal.Server.Alerts;
 
 /// <summary>
 /// What one webhook wants to be sent, and how it says no. The URL tells the service; its fragment, which is never sent, may set
-/// <c>format</c> and the signing <c>secret</c>. Both thus need no topology field, which older agents would reject.
+/// <c>format</c> and the signing <c>secret</c>. Both thus need no topology field.
 /// </summary>
 public sealed class Webhook
 {

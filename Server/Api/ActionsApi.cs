@@ -59,7 +59,7 @@ public static class ActionsApi
         }
 
         actions.MapPost("/plan", Plan).WithSummary("Predict what an action would stop, restart or move")
-            .WithDescription("The same as dryRun=true on the action, which portals before 0.3.0 ignore. Here they answer 404.")
+            .WithDescription("The same as dryRun=true on the action.")
             .RequireAuthorization(Roles.Operator).WithMetadata(new ChangesNothing()).Produces<TopologyPlan>()
             .WithMetadata(new BodyExample("""{ "kind": "standby", "node": "lvs-master" }"""));
 
@@ -79,7 +79,7 @@ public static class ActionsApi
             .WithDescription("A staged rollout is rolled back, and a drill ends at once. Any other action continues but is no longer tracked.")
             .Produces<ClusterOperation>(StatusCodes.Status202Accepted).Produces<TopologyPlan>();
         operations.MapPost("/{operation:guid}/cancel/plan", PlanCancel).WithSummary("Predict what a cancellation would interrupt")
-            .WithDescription("The same as dryRun=true on cancel, which portals before 0.4.0 ignore. Here they answer 404.")
+            .WithDescription("The same as dryRun=true on cancel.")
             .RequireAuthorization(Roles.Operator).WithMetadata(new ChangesNothing()).Produces<TopologyPlan>();
     }
 

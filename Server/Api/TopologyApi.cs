@@ -69,7 +69,7 @@ public static class TopologyApi
         return await ChangeAsync(http, admission, edit, new(allow, accept), trial);
     }
 
-    /// <summary>Released clients end a drain by removing its field from what they have read, so a plain PUT replaces everything.</summary>
+    /// <summary>Clients end a drain by removing its field from what they have read, so a plain PUT replaces everything.</summary>
     private static ClusterTopology Meant(AppliedFile file, string? keep, LiveCluster? cluster)
     {
         if (cluster is null)

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http.Metadata;
 namespace ClusterPortal.Server.Api;
 
 /// <summary>
-/// Names the query parameters that a write does not use. Released clients may send such, so the write goes on, unless the caller has
+/// Names the query parameters that a write does not use. Clients may send such, so the write goes on, unless the caller has
 /// asked for a dry run.
 /// </summary>
 internal static class UnusedParameters

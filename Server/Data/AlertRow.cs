@@ -24,7 +24,7 @@ public sealed class AlertRow
     /// <value>An <see cref="AlertAcknowledgement"/> as JSON.</value>
     public string? Acknowledgement { get; init; }
 
-    /// <summary>The item is part of this column, because older portals on the same database rely on the table's key.</summary>
+    /// <summary>The item is part of this column, so that the table's key tells the items of a subject apart.</summary>
     internal static string SubjectOf(ClusterAlert alert) => alert.Item is { } item ? alert.Subject + "/" + item : alert.Subject;
 
     internal ClusterAlert ToAlert()

@@ -17,11 +17,7 @@ public sealed class AlertStore(
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         return !await db.Set<ReplicaRow>()
-            .FromSql($"""
-                SELECT * FROM replicas WHERE id < {replica.Id} AND seen_at > now() - interval '5 seconds'
-                AND id IN (SELECT replica FROM rosters) -- a portal of 0.1.0 has no roster, and decides no alerts
-
-                """)
+            .FromSql($"SELECT * FROM replicas WHERE id < {replica.Id} AND seen_at > now() - interval '5 seconds'")
             .AnyAsync(cancellationToken);
     }
 

@@ -93,7 +93,7 @@ public sealed class AvailabilityStore(NpgsqlDataSource source)
         }
     }
 
-    /// <summary>The cause, with more members, which older portals ignore.</summary>
+    /// <summary>The cause, and the particulars of the outage that have no column.</summary>
     private static string? CauseText(AvailabilitySpan span)
     {
         if (span.Cause is null)

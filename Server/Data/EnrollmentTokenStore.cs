@@ -62,7 +62,7 @@ public sealed class EnrollmentTokenStore(IDbContextFactory<PortalDb> databases, 
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         if (await Named(db, clusters).SingleOrDefaultAsync(x => x.Row.Id == id, cancellationToken) is not { } found)
             return false;
-        // It also expires, because that is what a portal of an earlier release on the same database goes by.
+        // It also expires, so that its expiry tells when it ceased to work.
         var revoked = await db.EnrollmentTokens.Where(t => t.Id == id && t.RevokedAt == null).ExecuteUpdateAsync(
             t => t.SetProperty(x => x.RevokedAt, now).SetProperty(x => x.ExpiresAt, x => x.ExpiresAt < now ? x.ExpiresAt : now),
             cancellationToken);

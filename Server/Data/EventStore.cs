@@ -142,40 +142,6 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
             cancellationToken);
     }
 
-    /// <summary>
-    /// Each group's next start after an agent was replaced in place, with the revision of that time. A group's oldest start is
-    /// among them, because a replacement before it may have expired.
-    /// </summary>
-    internal async Task<List<(long Order, long Revision)>> StartsAfterRestartsAsync(Guid clusterId, CancellationToken cancellationToken)
-    {
-        await using var command = source.Command(
-            """
-            WITH marks AS (
-              SELECT "order", at, kind,
-                max("order") FILTER (WHERE kind = $3) OVER (ORDER BY "order") AS last_restart,
-                lag("order") OVER (PARTITION BY data->>'group' ORDER BY "order") AS last_start
-              FROM events WHERE cluster_id = $1 AND (kind = $2 OR (kind = $3 AND data->>'reason' = 'replaced')))
-            SELECT "order", (SELECT coalesce(max(number) FILTER (WHERE r.at <= m.at), min(number)) FROM revisions r WHERE cluster_id = $1)
-            FROM marks m WHERE kind = $2 AND (last_restart > last_start OR last_start IS NULL)
-            """, clusterId, EventKind.GroupStarted, EventKind.AgentStopped);
-        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-        List<(long Order, long Revision)> starts = [];
-        while (await reader.ReadAsync(cancellationToken))
-            starts.Add((reader.GetInt64(0), reader.GetInt64(1)));
-        return starts;
-    }
-
-    /// <summary>The events in a range of <see cref="NodeEvent.Order"/>, and so many before it, in no order.</summary>
-    internal async Task<List<ClusterEvent>> AroundAsync(
-        ClusterHead cluster, long from, long until, int earlier, CancellationToken cancellationToken)
-    {
-        await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        var rows = db.Events.AsNoTracking().Where(e => e.ClusterId == cluster.Id);
-        var before = await rows.Where(e => e.Order < from).OrderByDescending(e => e.Order).Take(earlier).ToListAsync(cancellationToken);
-        var within = await rows.Where(e => e.Order >= from && e.Order <= until).ToListAsync(cancellationToken);
-        return [.. before.Concat(within).Select(row => Shape(row, cluster.Name))];
-    }
-
     private async Task<ILookup<Guid, ClusterEvent>> AddAsync(
         NpgsqlBatch commands, IReadOnlyList<EventBatch> batches, CancellationToken cancellationToken)
     {

@@ -5,7 +5,7 @@ namespace ClusterPortal.Server.Data;
 
 /// <summary>
 /// What replicas tell each other about their agents, in unlogged tables: a row for each report, and a roster for each replica that says
-/// which rows are current. A replica of the first release has no roster, and writes all its rows every second.
+/// which rows are current.
 /// </summary>
 public sealed class RosterStore(NpgsqlDataSource source, Replica replica)
 {
@@ -15,8 +15,8 @@ public sealed class RosterStore(NpgsqlDataSource source, Replica replica)
     private static readonly TimeSpan Kept = TimeSpan.FromMinutes(5);
 
     /// <summary>Says that this replica lives.</summary>
-    /// <returns>Whether its roster was missing, and with it its reports; whether others live; whether one of them has no roster.</returns>
-    public async Task<(bool WasEmptied, bool HasOthers, bool HasOlder)> BeatAsync(CancellationToken cancellationToken)
+    /// <returns>Whether its roster was missing, and with it its reports; whether others live.</returns>
+    public async Task<(bool WasEmptied, bool HasOthers)> BeatAsync(CancellationToken cancellationToken)
     {
         await using var command = Command(
             """
@@ -25,13 +25,12 @@ public sealed class RosterStore(NpgsqlDataSource source, Replica replica)
                  gone AS (DELETE FROM replicas WHERE id <> $1 AND seen_at < now() - $3 RETURNING id),
                  theirs AS (DELETE FROM rosters WHERE replica IN (SELECT id FROM gone)),
                  answered AS (DELETE FROM forwarded_commands WHERE at < now() - $3)
-            SELECT EXISTS (SELECT FROM mine), count(*) > 0, count(*) > count(replica)
-            FROM replicas LEFT JOIN rosters ON replica = id WHERE id <> $1 AND seen_at > now() - $2
+            SELECT EXISTS (SELECT FROM mine), count(*) > 0 FROM replicas WHERE id <> $1 AND seen_at > now() - $2
             """,
             Fresh, Kept);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
         await reader.ReadAsync(cancellationToken);
-        return (reader.GetBoolean(0), reader.GetBoolean(1), reader.GetBoolean(2));
+        return (reader.GetBoolean(0), reader.GetBoolean(1));
     }
 
     public async Task ShareAsync(IReadOnlyList<(Guid ClusterId, NodeReport Report)> reports, CancellationToken cancellationToken)
@@ -48,16 +47,15 @@ public sealed class RosterStore(NpgsqlDataSource source, Replica replica)
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    /// <param name="notify">Wakes the other replicas. One of the first release would log that as a fault.</param>
-    public async Task PostAsync(
-        int turn, IReadOnlyList<RosterEntry> agents, Guid[] watched, bool notify, CancellationToken cancellationToken)
+    /// <summary>Writes the roster, and wakes the other replicas.</summary>
+    public async Task PostAsync(int turn, IReadOnlyList<RosterEntry> agents, Guid[] watched, CancellationToken cancellationToken)
     {
         await using var command = Command(
             """
             WITH put AS (UPDATE rosters SET turn = $2, at = now(), agents = $3, watched = $4 WHERE replica = $1)
-            SELECT pg_notify($5, $6) WHERE $7
+            SELECT pg_notify($5, $6)
             """,
-            turn, RosterEntry.Pack(agents), watched, Notifications.Channel, $"{Notifications.Roster} {replica.Id}", notify);
+            turn, RosterEntry.Pack(agents), watched, Notifications.Channel, $"{Notifications.Roster} {replica.Id}");
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
@@ -84,28 +82,19 @@ public sealed class RosterStore(NpgsqlDataSource source, Replica replica)
     }
 
     /// <summary>The reports of these agents, unless another replica has written them since.</summary>
-    public Task<IReadOnlyList<SharedReport>> ReportsAsync(
-        Guid of, IReadOnlyList<AgentRecord> agents, CancellationToken cancellationToken) =>
-        ReportsAsync(
-            "JOIN unnest($3::uuid[], $4::text[]) AS wanted(cluster_id, node) USING (cluster_id, node) WHERE replica = $2 AND replica <> $1",
-            [of, agents.Select(a => a.ClusterId).ToArray(), agents.Select(a => a.Node).ToArray()], cancellationToken);
-
-    /// <summary>What agents of replicas of the first release said lately.</summary>
-    public Task<IReadOnlyList<SharedReport>> OlderReportsAsync(CancellationToken cancellationToken) => ReportsAsync(
-        "WHERE replica <> $1 AND seen_at > now() - $2 AND replica NOT IN (SELECT replica FROM rosters)", [Fresh], cancellationToken);
-
-    private async Task<IReadOnlyList<SharedReport>> ReportsAsync(string which, object[] values, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<SharedReport>> ReportsAsync(
+        Guid of, IReadOnlyList<AgentRecord> agents, CancellationToken cancellationToken)
     {
-        await using var command =
-            Command("SELECT replica, cluster_id, node, convert_to(report, 'UTF8') FROM shared_reports " + which, values);
+        await using var command = Command(
+            """
+            SELECT cluster_id, node, convert_to(report, 'UTF8') FROM shared_reports
+            JOIN unnest($3::uuid[], $4::text[]) AS wanted(cluster_id, node) USING (cluster_id, node) WHERE replica = $2 AND replica <> $1
+            """,
+            of, agents.Select(a => a.ClusterId).ToArray(), agents.Select(a => a.Node).ToArray());
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
         List<SharedReport> reports = [];
         while (await reader.ReadAsync(cancellationToken))
-        {
-            var report = reader[3] is byte[] json ? StoredJson.Read<NodeReport>(json) : null;
-            reports.Add(new(reader.GetGuid(0), reader.GetGuid(1), reader.GetString(2), report));
-        }
-
+            reports.Add(new(reader.GetGuid(0), reader.GetString(1), StoredJson.Read<NodeReport>((byte[])reader[2])));
         return reports;
     }
 

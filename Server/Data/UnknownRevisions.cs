@@ -10,7 +10,7 @@ internal static class UnknownRevisions
     {
         var nodes = string.Join(", ", unknown.OrderBy(u => u.Node, StringComparer.Ordinal).Select(u => $"{u.Node} ({u.Number})"));
         return PortalError.Of(Codes.Conflict, $"The portal's database lacks the revisions that these nodes run: {nodes}. "
-            + $"A change would undo them. Upgrade one of these agents so that the portal can recover its revision, or revoke them.");
+            + $"A change would undo them. Let one of these agents connect so that the portal can recover its revision, or revoke them.");
     }
 
     /// <summary>A revoked agent no longer blocks changes. In the caller's transaction.</summary>

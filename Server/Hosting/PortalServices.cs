@@ -142,7 +142,7 @@ public static class PortalServices
         services.AddHostedService<FirstStartRecorder>();
         services.AddSingleton<PortalClock>();
         services.AddHostedService<AvailabilityRecorder>();
-        services.AddHostedService<RestartRepair>();
+        services.AddHostedService<StoredOutageLoader>();
     }
 
     private static void AddInstallation(IServiceCollection services)

@@ -19,7 +19,7 @@ public sealed record Applicant(string Node, string Host, IReadOnlyList<IPAddress
     /// <value>It is meant to take the place of another machine.</value>
     public bool Replaces { get; init; }
 
-    /// <param name="form">From node.sh. Up to 0.6.0, that sent only node, agent and replace.</param>
+    /// <param name="form">From node.sh.</param>
     public static Applicant Of(IFormCollection form)
     {
         var addresses = Text("addresses").Split(' ').Select(Shared.Topology.Addresses.Parse).OfType<IPAddress>();

@@ -77,7 +77,7 @@ public static partial class MetricsExport
 
     /// <summary>
     /// A label value in another spelling is another series to a scraper, and the exporter has no option for spelling. OpenMetrics would
-    /// turn le="1" into le="1.0", so the classic format is always used; Boolean labels stay True and False as in the first release.
+    /// turn le="1" into le="1.0", so the classic format is always used; Boolean labels stay True and False for users' queries.
     /// </summary>
     private static async Task<string> FrameworkSeriesAsync(HttpContext http, RequestDelegate export)
     {

@@ -6,19 +6,18 @@ namespace ClusterPortal.Server.Replication;
 
 /// <summary>Shows the agents of other replicas here. It reads their rosters, and of their reports only those that it lacks.</summary>
 public sealed partial class ReportReceiver(
-    RosterStore store, AgentDirectory agents, RemoteAgents remote, LiveClusters live, Pacing pacing, Database database, TimeProvider time,
+    RosterStore store, AgentDirectory agents, RemoteAgents remote, LiveClusters live, Database database, TimeProvider time,
     ILogger<ReportReceiver> log) : BackgroundService
 {
     private const int MostAtOnce = 250;
 
-    /// <summary>Without a notification, as behind PgBouncer or from a replica of the first release.</summary>
+    /// <summary>Without a notification, as behind PgBouncer.</summary>
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(1_100);
 
     /// <summary>The same moment comes out a little differently from each roster.</summary>
     private static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<Guid, Peer> _peers = [];
-    private HashSet<(Guid Cluster, string Node, Guid Replica)> _ofOlder = [];
 
     /// <value>Given when another replica has written its roster.</value>
     public Nudge Posted { get; } = new();
@@ -61,9 +60,6 @@ public sealed partial class ReportReceiver(
                 _peers[roster.Replica] = peer = new();
             await TakeAsync(roster, peer, now - roster.Age, cancellationToken);
         }
-
-        if (pacing.HasOlderReplica || _ofOlder.Count > 0)
-            TakeOlder(await store.OlderReportsAsync(cancellationToken));
     }
 
     private async Task TakeAsync(Roster roster, Peer peer, DateTimeOffset writtenAt, CancellationToken cancellationToken)
@@ -121,21 +117,6 @@ public sealed partial class ReportReceiver(
         {
             peer.Agents.Remove(agent.Id);
             remote.Remove(agent.ClusterId, agent.Node, replica);
-        }
-    }
-
-    private void TakeOlder(IReadOnlyList<SharedReport> reports)
-    {
-        var now = reports.Select(r => (r.ClusterId, r.Node, r.Replica)).ToHashSet();
-        foreach (var (cluster, node, replica) in now.Except(_ofOlder))
-            remote.Add(cluster, node, replica);
-        foreach (var (cluster, node, replica) in _ofOlder.Except(now))
-            remote.Remove(cluster, node, replica);
-        _ofOlder = now;
-        foreach (var shared in reports.Where(r => r.Report is not null))
-        {
-            if (live.Find(shared.ClusterId) is { } found)
-                found.ReportedElsewhere(found.Redactor.Clean(shared.Report!), time.GetUtcNow());
         }
     }
 

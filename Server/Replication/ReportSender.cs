@@ -69,7 +69,7 @@ public sealed partial class ReportSender(
         if (time.GetElapsedTime(_beatAt) < Beat * 0.9)
             return _hasOthers;
         _beatAt = time.GetTimestamp();
-        (var wasEmptied, _hasOthers, pacing.HasOlderReplica) = await store.BeatAsync(cancellationToken);
+        (var wasEmptied, _hasOthers) = await store.BeatAsync(cancellationToken);
         live.IsDivided = _hasOthers && pacing.IsRelaxed;
         if (wasEmptied || !_hasOthers)
             _sent.Clear();
@@ -93,7 +93,7 @@ public sealed partial class ReportSender(
         var now = time.GetUtcNow();
         var roster = own.ConvertAll(c => EntryOf(c, now));
         Guid[] watched = [.. live.All.Where(c => c.IsWatchedHere).Select(c => c.Head.Id)];
-        await store.PostAsync(_turn, roster, watched, notify: !pacing.HasOlderReplica, cancellationToken);
+        await store.PostAsync(_turn, roster, watched, cancellationToken);
         foreach (var gone in _sent.Count > roster.Count(e => e.Turn > 0) ? _sent.Keys.Except(own).ToList() : [])
             _sent.Remove(gone);
         return own.Count;

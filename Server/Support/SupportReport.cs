@@ -19,7 +19,7 @@ public sealed class SupportReport(
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>The journal of an older agent may reach back for months.</summary>
+    /// <summary>A node's journal may reach back for months.</summary>
     private static readonly RevisionDepth History = new(Revisions: 10_000, Characters: 64_000_000);
 
     private readonly JsonSerializerOptions _readable = new(json.Value.SerializerOptions) { WriteIndented = true };

@@ -147,7 +147,7 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
             return;
         portal.Events.Say(run.ClusterId, EventKind.RevisionRolledBack, EventSeverity.Warning,
             ("revision", baseline.Revision.ToString(CultureInfo.InvariantCulture)), ("reason", Sentence.Text(harm)));
-        await portal.Alert.SendAsync(run.ClusterId, run.Now, harm.ToString());
+        await portal.Alert.SendAsync(run.ClusterId, run.Now, Sentence.Text(harm));
     }
 
     /// <summary>While the database is away the rollout pauses. The caller then watches the released nodes again.</summary>

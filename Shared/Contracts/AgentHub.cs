@@ -20,7 +20,7 @@ public interface IAgentHub
     /// <summary>History, in order, at most 200 at a time and under 60 kB. Answers the highest sequence stored durably: what is above is sent again.</summary>
     Task<long> Events(IReadOnlyList<NodeEvent> events);
 
-    /// <summary>A reading of the portal's clock, by which the agent's facts are dated. Portals before 0.7.0 lack this call.</summary>
+    /// <summary>A reading of the portal's clock, by which the agent's facts are dated.</summary>
     Task<string> Clock() => Task.FromResult("");
 }
 
@@ -31,7 +31,7 @@ public interface IAgentClient
 
     Task ApplyKeys(KeyRing keys);
 
-    /// <summary>For the rest of this connection. Only for an agent that said <see cref="AgentHello.TakesPace"/>.</summary>
+    /// <summary>For the rest of this connection.</summary>
     Task SetPace(ReportPace pace) => Task.CompletedTask;
 
     /// <summary>Only for a probe whose reports have <see cref="NodeReport.Observations"/>.</summary>
@@ -47,16 +47,16 @@ public interface IAgentClient
 /// <param name="OnTrial">As <see cref="RevisionEnvelope.OnTrial"/>.</param>
 public sealed record AgentHello(string AgentVersion, string Incarnation, long RevisionNumber, string RevisionHash, bool OnTrial = false)
 {
-    /// <value>As <see cref="KeyRing.Generation"/>. Null: an agent of the first release, which cannot send its state.</value>
+    /// <value>As <see cref="KeyRing.Generation"/>. Null counts as 0.</value>
     public int? KeyGeneration { get; init; }
 
     /// <value>A packed <see cref="HeldState"/>, when <see cref="AgentWelcome.WantsState"/> asked for it.</value>
     public string? State { get; init; }
 
-    /// <value>The agent understands <see cref="IAgentClient.SetPace"/>.</value>
+    /// <value>Always true. Only a portal of 0.7.0 reads it, and sets no pace without it.</value>
     public bool TakesPace { get; init; }
 
-    /// <value>The agent obeys <see cref="RevisionEnvelope.ForWatching"/>. An older one might take the VIPs.</value>
+    /// <value>Always true. Only a portal of 0.7.0 reads it, and refuses an agent of a watched cluster without it.</value>
     public bool CanWatch { get; init; }
 
     /// <value>The URL that a probe requests to measure downtime.</value>
@@ -70,7 +70,7 @@ public sealed record AgentWelcome(string Cluster, string Node, KeyRing Keys, Rev
     /// <value>The agent is ahead of the portal. It ignores the rest of this answer and says hello again, with its state.</value>
     public bool WantsState { get; init; }
 
-    /// <value>The portal knows <see cref="CutOverReport.Watch"/>. An older one would plan with an observer's VIPs and table.</value>
+    /// <value>Always true. Only an agent of 0.7.0 reads it, and leaves out <see cref="CutOverReport.Watch"/> without it.</value>
     public bool TakesWatch { get; init; }
 }
 

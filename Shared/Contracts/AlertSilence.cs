@@ -14,7 +14,7 @@ public sealed record AlertSilence(string? Node, DateTimeOffset Until, string By,
 
     public const int LongestReason = 500;
 
-    /// <value>When it was set; absent if a portal before 0.7.0 set it.</value>
+    /// <value>When it was set; absent if that was before 0.7.0.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Since { get; init; }
 }

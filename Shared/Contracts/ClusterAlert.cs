@@ -16,7 +16,7 @@ public sealed record ClusterAlert(string Kind, string Subject, DateTimeOffset Op
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AlertAcknowledgement? Acknowledgement { get; init; }
 
-    /// <value>The problem's item. An alert that a portal before 0.4.0 opened has none.</value>
+    /// <value>The problem's item, if it has one.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Item => Data.GetValueOrDefault("item");
 

@@ -61,7 +61,7 @@ public sealed record ConditionReport
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 
-    /// <value>When the TLS certificate that the check was shown expires. Null: it saw none, or the agent is older than 0.7.0.</value>
+    /// <value>When the TLS certificate that the check was shown expires. Null: it saw none.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CertificateEnds { get; init; }
 

@@ -36,6 +36,6 @@ public sealed record CutOverReport
         init => Obstacles = KeyedText.Link(Obstacles, value);
     }
 
-    /// <value>What the previous software does on this node. Null: the agent does not observe, or is older than 0.7.0.</value>
+    /// <value>What the previous software does on this node. Null: the agent does not observe.</value>
     public WatchReport? Watch { get; init; }
 }

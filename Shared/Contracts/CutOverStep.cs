@@ -11,7 +11,7 @@ public static class CutOverStep
     /// <summary>Reads the predecessor's configuration files.</summary>
     public const string Collect = "collect";
 
-    /// <summary>Runs the conditions that could rule this node out, and acts on none. Agents up to 0.4.0 refuse it.</summary>
+    /// <summary>Runs the conditions that could rule this node out, and acts on none.</summary>
     public const string Rehearse = "rehearse";
 
     /// <summary>Does all that is slow while the predecessor still runs: disables its units and puts Pacemaker into maintenance.</summary>

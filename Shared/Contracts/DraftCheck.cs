@@ -17,10 +17,10 @@ public sealed record DraftCheck(IReadOnlyList<DraftGroup> Groups, IReadOnlyList<
     /// <value>The ping groups that are new or have other addresses; null: none.</value>
     public IReadOnlyList<DraftPing>? Pings { get; init; }
 
-    /// <value>The real servers that are new or have another check; null: none. An agent before 0.4.0 ignores them.</value>
+    /// <value>The real servers that are new or have another check; null: none.</value>
     public IReadOnlyList<DraftServer>? Servers { get; init; }
 
-    /// <value>The conditions that are new or altered; null: none. An agent before 0.5.0 ignores them.</value>
+    /// <value>The conditions that are new or altered; null: none.</value>
     public IReadOnlyList<DraftCondition>? Conditions { get; init; }
 
     /// <value>Conditions and checks that are programs run too. A node accepts this only from a member that can sign revisions.</value>
@@ -82,7 +82,7 @@ public enum DraftNeedKind
 /// <param name="Complete">False: the node reached a limit of time or size, and may lack more.</param>
 public sealed record DraftAnswer(IReadOnlyList<DraftFinding> Findings, bool Complete)
 {
-    /// <value>The node has tried all of <see cref="DraftCheck.Pings"/>. An agent before 0.4.0 ignores them.</value>
+    /// <value>The node has tried all of <see cref="DraftCheck.Pings"/>.</value>
     public bool Pinged { get; init; }
 
     /// <value>The results of those <see cref="DraftCheck.Conditions"/> that the node could try.</value>

@@ -22,7 +22,7 @@ public sealed record GroupReport
 
     /// <value>
     /// The count that goes with <see cref="FailedResource"/>. Unlike <see cref="FailCount"/> it stays during a retry, and counts the
-    /// failed starts of an appended resource. Null: none, or an agent before 0.3.0.
+    /// failed starts of an appended resource. Null: none.
     /// </value>
     public int? Failures { get; init; }
 

@@ -6,7 +6,7 @@ namespace ClusterPortal.Shared.Contracts;
 /// </summary>
 public sealed record KeyedMessage
 {
-    /// <summary>The key of English that came from an agent without message keys. Its only argument is that text.</summary>
+    /// <summary>Up to 0.7.0, quoted text without a key was stored and sent under this key. Its only argument is that text.</summary>
     public const string LegacyKey = "legacy";
 
     public const int MaxDepth = 12;

@@ -14,7 +14,7 @@ public static class KeyedText
     /// <summary>Holds a <see cref="KeyedMessage"/>, or a <see cref="Sentence"/> whose key is looked up only when it is needed.</summary>
     private static readonly ConditionalWeakTable<string, object> Links = [];
 
-    /// <summary>The message behind a text; null if it has none, as in records and agents of the first release.</summary>
+    /// <summary>The message behind a text; null if it has none, as in records of 0.1.0.</summary>
     public static KeyedMessage? Of(string? text) => text is null || !Links.TryGetValue(text, out var linked)
         ? null
         : linked as KeyedMessage ?? ((Sentence)linked).ToKeyed().Bounded();
@@ -54,11 +54,6 @@ public static class KeyedText
 
     /// <summary>For a new record: text that is not a message, such as a user's, is marked so that nobody takes it for one.</summary>
     public static string OrVerbatim(string text) => Of(text) is null ? Link(text, KeyedMessage.Verbatim) : text;
-
-    /// <summary>For an agent's text inside another message: it stays translatable even if that agent sends no keys.</summary>
-    [return: NotNullIfNotNull(nameof(text))]
-    public static string? OrLegacy(string? text) =>
-        Of(text) is null ? Link(text, new() { Key = KeyedMessage.LegacyKey, Args = [new() { Text = text }] }) : text;
 
     internal static string LinkedCopy(string text, object message)
     {

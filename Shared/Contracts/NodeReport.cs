@@ -21,10 +21,10 @@ public sealed record NodeReport
     /// <value>How long the agent has been running.</value>
     public long UptimeMs { get; init; }
 
-    /// <value>The most groups that this agent supports; null: 64, as in the first release.</value>
+    /// <value>The most groups that this agent supports; null only in snapshots of 0.1.0.</value>
     public int? MaxGroups { get; init; }
 
-    /// <value>The watchdog resets the machine this long after it was last fed; null: none, or an agent of the first release.</value>
+    /// <value>The watchdog resets the machine this long after it was last fed; null: it has no watchdog.</value>
     public long? WatchdogMs { get; init; }
 
     /// <value>The revision of the topology that the node uses.</value>
@@ -57,16 +57,16 @@ public sealed record NodeReport
     /// <value>Whether it reaches each ping group.</value>
     public IReadOnlyList<PingReport> Pings { get; init; } = [];
 
-    /// <value>What this node sees when it tests the VIPs as a client; null: an agent before 0.4.0.</value>
+    /// <value>What this node sees when it tests the VIPs as a client; null only in snapshots before 0.4.0.</value>
     public IReadOnlyList<VipObservation>? Observations { get; init; }
 
     /// <value>How clients' connections to its VIPs fare; null: it has seen no client lately.</value>
     public IReadOnlyList<TrafficReport>? Traffic { get; init; }
 
-    /// <value>Its routes. Null: it may hold no VIP, has too many routes to compare, or is an agent before 0.5.0.</value>
+    /// <value>Its routes. Null: it may hold no VIP, or has too many routes to compare.</value>
     public IReadOnlyList<RouteReport>? Routes { get; init; }
 
-    /// <value>Its tests of other nodes' ports. Null: it has no result, or is an agent before 0.7.0.</value>
+    /// <value>Its tests of other nodes' ports. Null: it has no result.</value>
     public IReadOnlyList<PortTest>? PortTests { get; init; }
 
     /// <value>The state of its BGP daemon. Null: the node may hold no routed VIP.</value>

@@ -9,7 +9,7 @@ public sealed record PlacementReport
     /// <value>The node that should run it. Null: nowhere.</value>
     public string? Target { get; init; }
 
-    /// <value>The target of a move that is in force, even while that node is ruled out. Agents before 0.3.0 give none.</value>
+    /// <value>The target of a move that is in force, even while that node is ruled out.</value>
     public string? PinnedTo { get; init; }
 
     /// <value>What is waited for; null when nothing is. Words: docs/placement.md.</value>
@@ -18,10 +18,10 @@ public sealed record PlacementReport
     /// <value>The node or group that is waited for, where it is one. For no-candidate: a lost node that has the data.</value>
     public string? WaitingOn { get; init; }
 
-    /// <value>For a wait until a lease expires: the time left, rounded up to seconds. Agents before 0.3.0 give none.</value>
+    /// <value>For a wait until a lease expires: the time left, rounded up to seconds.</value>
     public long? WaitRemainingMs { get; init; }
 
-    /// <value>Why the group moves or waits: <see cref="OrderCause"/>. Agents before 0.3.0 give none.</value>
+    /// <value>Why the group moves or waits: <see cref="OrderCause"/>.</value>
     public string? Cause { get; init; }
 
     /// <value>What would let the group run, the least first: any one is enough. Empty where nothing is needed, or only time.</value>

@@ -33,7 +33,7 @@ public sealed record RevisionEnvelope
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ForWatching { get; init; }
 
-    /// <value>Only without a portal. Not signed, because every member has the signing key. Agents up to 0.4.0 drop it.</value>
+    /// <value>Only without a portal. Not signed, because every member has the signing key.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RevisionLineage? Lineage { get; init; }
 }

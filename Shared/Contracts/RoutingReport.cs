@@ -8,7 +8,7 @@ namespace ClusterPortal.Shared.Contracts;
 public sealed record RoutingReport(
     bool Answers, IReadOnlyList<PeeringReport> Peerings, IReadOnlyList<string> UnknownPeerings, IReadOnlyList<string> Unannounced)
 {
-    /// <value>The routed VIPs that the node holds and exports; null: the daemon has not said, or the agent is older than 0.4.0.</value>
+    /// <value>The routed VIPs that the node holds and exports; null: the daemon has not said.</value>
     public IReadOnlyList<string>? Announced { get; init; }
 
     /// <value>The routed VIPs that the daemon exports although the node does not hold them; null: none.</value>

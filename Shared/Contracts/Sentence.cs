@@ -51,8 +51,8 @@ public sealed class Sentence : IEquatable<Sentence>
     /// <summary>Text that is shown as it is in every language, such as a program's output.</summary>
     public static Sentence Verbatim(string text) => $"{text}";
 
-    /// <summary>The message in a field of an agent's report or event. It stays translatable even if that agent sends no keys.</summary>
-    public static Sentence Reported(string? text) => $"{KeyedText.OrLegacy(text)}";
+    /// <summary>The message in a field of an agent's report or event. It keeps the key that came with it.</summary>
+    public static Sentence Reported(string? text) => $"{text}";
 
     /// <summary>
     /// For the string field of a contract: the English text, linked to the sentence's key and arguments. See <see cref="KeyedText"/>.

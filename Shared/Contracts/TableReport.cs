@@ -25,7 +25,7 @@ public sealed record TableReport
 
     /// <value>
     /// Directors whose heartbeats arrive, but for 10 s nothing in the multicast group of the connection sync. Null: this node has no sync,
-    /// has only just started it, or is older than 0.4.0; the others cannot expect to hear it then.
+    /// or has only just started it; the others cannot expect to hear it then.
     /// </value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? SyncUnheard { get; init; }

@@ -17,13 +17,13 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     /// <value>The TCP port of a check.</value>
     public int? Port { get; init; }
 
-    /// <value>What the answer to a check shows. Agents before 0.5.0 do not tell.</value>
+    /// <value>What the answer to a check shows.</value>
     public ServedEvidence? Shows { get; init; }
 
-    /// <value>How far a failed test gets. Agents before 0.5.0 do not tell.</value>
+    /// <value>How far a failed test gets.</value>
     public TestFailure? Failure { get; init; }
 
-    /// <value>True if a failed check gets an ICMP error, as from a firewall that rejects it. Agents before 0.6.0 do not tell.</value>
+    /// <value>True if a failed check gets an ICMP error, as from a firewall that rejects it.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Rejected { get; init; }
 
@@ -51,7 +51,7 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     /// <value>By the node's clock: each of these VIPs has answered a test that began then or later. Null: they do not answer.</value>
     public DateTimeOffset? AnsweredAt { get; init; }
 
-    /// <value>When the TLS certificate that the check was shown expires. Null: it saw none, or the agent is older than 0.7.0.</value>
+    /// <value>When the TLS certificate that the check was shown expires. Null: it saw none.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CertificateEnds { get; init; }
 

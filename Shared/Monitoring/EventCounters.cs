@@ -4,7 +4,7 @@ namespace ClusterPortal.Shared.Monitoring;
 
 /// <summary>
 /// Keys of <see cref="NodeReport.Counters"/> that count events. The agent counts them, so every portal replica and the agent's own
-/// endpoint give the same number. Agents of the first release report none.
+/// endpoint give the same number.
 /// </summary>
 public static class EventCounters
 {

@@ -21,7 +21,7 @@ internal static class PlacementRemedies
             "power-on" => BringBack(node),
             "drbd-accept-copy" => $"If the current data is gone for good, run \"clusterportal-agent drbd-accept-copy {name}\" on {node}. "
                 + $"The writes that it lacks are lost.",
-            "votes" when remedy.Count <= 0 => CheckQuorum, // from an older agent
+            "votes" when remedy.Count <= 0 => CheckQuorum, // old snapshots have no count
             "votes" => remedy.Count == 1 ? (Sentence)$"1 more vote is needed." : $"{remedy.Count} more votes are needed.",
             "restore-gateway" => $"restore the connection from {node} to the ping group {name}, or correct its addresses",
             "fix-condition" or "fix-host" => FixCondition(node),

@@ -194,7 +194,8 @@ public static class ProblemRemedies
     public static Sentence ReachServers(string node) =>
         $"Check the route from {node} to the real servers, its own firewall and theirs. Until then they get no connections through it.";
 
-    public static Sentence RecoverRevision => $"Upgrade the agent on one of these nodes, and the portal recovers the revision.";
+    public static Sentence RecoverRevision =>
+        $"The portal recovers the revision when one of these agents connects. If this lasts, the portal's log says why.";
 
     public static Sentence Release => $"Release the group to let the cluster place it again.";
 

@@ -54,7 +54,7 @@ public sealed class ServiceWatch
 
     /// <value>What the last look has found, and does not undo the change: a lost standby, or a new check that fails.</value>
     public IEnumerable<string> Warnings => _findings.Where(finding => finding is { Loss: Loss.Failover, Kind: FindingKind.Suspect })
-        .Select(finding => finding.Text).Concat(_answers?.Unproven ?? []).Take(MostReasons).Select(text => text.ToString());
+        .Select(finding => finding.Text).Concat(_answers?.Unproven ?? []).Take(MostReasons).Select(Sentence.Text);
 
     private ServedParts Kept => field ??= ServedParts.Of(_before, _plan);
 
@@ -63,7 +63,7 @@ public sealed class ServiceWatch
     {
         now = now.WithoutWatch;
         var problems = now.Problems.Where(problem => problem.Severity > ProblemSeverity.Info && !_known.Contains(KeyOf(problem)));
-        string[] lost = _watch?.Missing is { IsLost: true } missing ? [missing.Text.ToString()] : [];
+        string[] lost = _watch?.Missing is { IsLost: true } missing ? [Sentence.Text(missing.Text)] : [];
         return [.. problems.Take(MostReasons).Select(problem => problem.Message), .. lost, .. Warnings];
     }
 

@@ -52,7 +52,7 @@ public static class Watching
     public static bool IsChanging(ClusterView view, string group) =>
         view.Reports.Any(report => report.CutOver?.Watch?.Changing.Contains(group, StringComparer.Ordinal) == true);
 
-    /// <summary>Each node that may run the group says if it does. A silent node, or an agent before 0.7.0, may hold its VIPs.</summary>
+    /// <summary>Each node that may run the group says if it does. A node that does not say may hold its VIPs.</summary>
     public static bool SeesAll(ClusterView view, GroupView group)
     {
         var topology = view.Status.Topology;

@@ -41,17 +41,6 @@ public sealed class FailoverRecordTests : Circuit
     }
 
     [Fact]
-    public void An_old_link_to_the_incidents_of_a_service_leads_to_their_page()
-    {
-        var browser = Services.GetRequiredService<NavigationManager>();
-        browser.NavigateTo("clusters/web-pair/failover?subject=http");
-
-        Render<IncidentDetail>(p => p.Add(f => f.Cluster, "web-pair"));
-
-        Assert.EndsWith("clusters/web-pair/incidents?subject=http", browser.Uri, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void The_headline_names_a_running_drill()
     {
         var drill = new ClusterOperation

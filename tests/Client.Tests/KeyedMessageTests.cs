@@ -68,7 +68,6 @@ public sealed class KeyedMessageTests : Circuit
         var reworded = Sentence.Text($"heartbeats from {"lb1"} no longer reach {"lb2"}");
         Assert.Equal(["lb2", "lb1"], KeyedText.Of(reworded)!.Args!.Select(a => a.Text));
         Assert.Equal("lb2 收不到 lb1 的心跳", Phrasebook.Find(reworded));
-        Assert.Equal("lb2 收不到 lb1 的心跳", Phrasebook.Find("lb2 no longer hears lb1"));
     }
 
     [Fact]

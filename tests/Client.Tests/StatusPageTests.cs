@@ -117,16 +117,6 @@ public sealed class StatusPageTests : Circuit
         Assert.Equal(bars, page.FindAll("#seconds .bars span").Count);
     }
 
-    [Theory]
-    [InlineData("map#nodes", "/nodes")]
-    [InlineData("map#clients", "/incidents")]
-    public void The_address_of_a_panel_leads_to_the_page_that_has_it_now(string old, string now)
-    {
-        Visit(old);
-
-        Assert.EndsWith(now, Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
-    }
-
     [Fact]
     public void Finished_operations_leave_one_line_and_the_last_failure()
     {

@@ -24,5 +24,5 @@ internal static class OverruledSelfTests
 
     private static ValidationProblem Warning(string pointer, CheckReport failure) => ValidationProblem.Of(pointer, ProblemCode.ServerDown,
         $"Real server {failure.RealServer} of {failure.Service} fails the self-test now, and this change gives it clients. If the test is "
-        + $"right, they get no answer, and the server stays in the table. The test says: {KeyedText.OrLegacy(failure.Detail)}", "warning");
+        + $"right, they get no answer, and the server stays in the table. The test says: {failure.Detail}", "warning");
 }

@@ -58,7 +58,7 @@ public sealed class Drafts(IPortal portal, IJSRuntime script)
         }
         catch (JsonException)
         {
-            return null; // written by an older portal
+            return null; // the tab has outlived an upgrade that changed the form
         }
     }
 

@@ -24,8 +24,6 @@ public sealed record ManualArticle(string Title, string Language, string Html)
     public static ManualArticle? Find(string? address) =>
         ManualFiles.Find(address) is { } file && Path.GetExtension(file) != ".png" ? Rendered.GetOrAdd(file, Render) : null;
 
-    public bool Has(string anchor) => Html.Contains($" id=\"{anchor}\"", StringComparison.Ordinal);
-
     private static ManualArticle Render(string file)
     {
         using var reader = new StreamReader(ManualFiles.Open(file));

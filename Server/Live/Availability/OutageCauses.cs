@@ -88,7 +88,7 @@ internal static class OutageCauses
         var target = new Uri(gap.Said("target")!);
         if (near.LastOrDefault(e => e.Is(EventKind.CheckFailed, "service", name)) is not { } failed)
             return new(OutageCause.Probe, Sentence.Text($"{target.Authority} did not answer, as seen by {gap.Node}."));
-        var detail = KeyedText.OrLegacy(failed.Said("detail") ?? "");
+        var detail = failed.Said("detail") ?? "";
         return new(ProblemCode.ServerDown, Sentence.Text($"Real server {failed.Said("server")} of {name} is down: {detail}"));
     }
 }

@@ -6,15 +6,13 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Live.Availability;
 
 /// <summary>
-/// Compares the values that the reports repeat with the facts, and tells what the facts lack. That brackets the moves of agents before
-/// 0.7.0 and of watched software by consecutive reports, bounds the silence of a holder, and ends a signal whose last fact was lost.
+/// Compares the values that the reports repeat with the facts, and tells what the facts lack. That brackets the moves of watched
+/// software by consecutive reports, bounds the silence of a holder, and ends a signal whose last fact was lost.
 /// </summary>
 internal sealed class ReportedFacts
 {
     /// <summary>An observer finds a change at its next look.</summary>
     public static readonly TimeSpan ObserversStaleness = TimeSpan.FromSeconds(1.5);
-
-    private static readonly Version FirstWithFacts = new(0, 7);
 
     /// <summary>An agent reports a change within this time.</summary>
     private static readonly TimeSpan Staleness = TimeSpan.FromMilliseconds(400);
@@ -28,7 +26,7 @@ internal sealed class ReportedFacts
     /// <summary>The silent holders whose last confirmation has been told.</summary>
     private readonly HashSet<SignalKey> _silent = [];
 
-    /// <summary>For agents without facts: until when a report showed the value that was told, while it shows another or none.</summary>
+    /// <summary>For observers: until when a report showed the value that was told, while it shows another or none.</summary>
     private readonly Dictionary<SignalKey, DateTimeOffset> _agreedUntil = [];
 
     private Dictionary<SignalKey, Difference> _differences = [];
@@ -53,10 +51,7 @@ internal sealed class ReportedFacts
         return facts;
     }
 
-    private static bool TellsFacts(NodeReport report) =>
-        !report.IsObserving() && (!Version.TryParse(report.AgentVersion, out var version) || version >= FirstWithFacts);
-
-    /// <summary>An observer before 0.7.0 does not say what the previous software runs, and a newer one only of groups with a VIP.</summary>
+    /// <summary>An observer says what the previous software runs only of groups with a VIP.</summary>
     private static bool IsBlindTo(GroupView group, NodeReport report) =>
         report.IsObserving() && !(report.HasWatch() && report.Groups.Any(one => one.Group == group.Name));
 
@@ -75,7 +70,7 @@ internal sealed class ReportedFacts
         return group.Enabled.Disabled ? SignalValue.Off : SignalValue.Bad;
     }
 
-    /// <summary>An agent without facts does not say when the failure of a resource or a condition began.</summary>
+    /// <summary>An observer does not say when the failure of a resource or a condition began.</summary>
     private static TimeSpan Unnoticed(GroupView group, NodeReport report)
     {
         var hasFailed = report.Groups.Any(one => one.Group == group.Name && one.HasFailed());
@@ -152,14 +147,14 @@ internal sealed class ReportedFacts
             return null;
         }
 
-        if (TellsFacts(report))
+        if (!report.IsObserving())
             return value is null ? null : new(new(key, told, value.Value, From: null, now), now + Patience);
         if (HasShown(group.Name, key.Node, told))
-            _agreedUntil[key] = _lookedAt - StalenessOf(report) - (told == SignalValue.Good ? Unnoticed(group, report) : TimeSpan.Zero);
+            _agreedUntil[key] = _lookedAt - ObserversStaleness - (told == SignalValue.Good ? Unnoticed(group, report) : TimeSpan.Zero);
         if (value is null)
             return null;
         DateTimeOffset? from = _agreedUntil.Remove(key, out var until) ? until : null;
-        return new(new(key, told, value.Value, from, now) { IsWatched = report.IsObserving() }, now);
+        return new(new(key, told, value.Value, from, now) { IsWatched = true }, now);
     }
 
     private bool HasShown(string group, string node, SignalValue value) =>
@@ -169,7 +164,7 @@ internal sealed class ReportedFacts
     {
         if (told is not (SignalValue.Good or SignalValue.Doubtful) || group.Declared.OnEveryMember || group.Owners.Count == 0)
             return null;
-        var waits = TellsFacts(view.ReportOf(group.Owners[0])!);
+        var waits = !view.ReportOf(group.Owners[0])!.IsObserving();
         var from = told == SignalValue.Good ? LastHeld(view, key) : null;
         return new(new(key, told, SignalValue.Bad, from, now), waits ? now + Patience : now);
     }

@@ -13,12 +13,6 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
     /// <value>The fact that tells the same as the start; null: there is none.</value>
     public Fact? Fact { get; init; }
 
-    /// <value>The former owner's word that it no longer serves; null: it gave none.</value>
-    public ClusterEvent? Stop { get; init; }
-
-    /// <value>The former owner's agent has started anew meanwhile, and not in place.</value>
-    public bool FollowsReboot { get; init; }
-
     /// <value>The condition that had failed on the former owner, if that is the cause.</value>
     public ClusterEvent? FailedCondition { get; init; }
 
@@ -58,8 +52,6 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
             WasOnlyPaused = scene.IsResumed && pause is not null,
             WasHeld = scene.Departure.IsHeld,
             Fact = downtimes.ArrivalOf(scene),
-            Stop = scene.Departure.Stop,
-            FollowsReboot = scene.Departure is { Reboot: not null, Stop: null, Silence: null },
             FailedCondition = story.Cause != OrderCause.Condition ? null : scene.History.Take(scene.Move.Floor..scene.Move.Begin)
                 .LastOrDefault(e => e.Kind == EventKind.ConditionFailed && e.Node == story.From
                     && e.List("group").Contains(story.Group, StringComparer.Ordinal)),

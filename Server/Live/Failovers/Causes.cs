@@ -5,8 +5,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Live.Failovers;
 
 /// <summary>
-/// Names the cause of a move. The coordinator gives it in its order. Other events only date it, except for the orders of agents before
-/// 0.3.0 and for what the coordinator cannot know.
+/// Names the cause of a move. The coordinator gives it in its order. Other events only date it, except for orders that were stored
+/// before 0.3.0 and for what the coordinator cannot know.
 /// </summary>
 /// <param name="left">The event with which the group began to leave its owner.</param>
 internal sealed class Causes(Group group, Move move, Departure departure, ClusterEvent left, Reboots reboots, ClusterTopology topology)

@@ -8,7 +8,7 @@ namespace ClusterPortal.Server.Live.Failovers;
 /// <param name="stored">For moves whose facts are no longer held, or that are older than facts.</param>
 internal sealed class MoveDowntimes(OutageRecord record, IEnumerable<AvailabilitySpan> stored)
 {
-    /// <summary>An agent tells a start and its fact together. For an older agent, the portal tells the fact a little later.</summary>
+    /// <summary>An agent tells a start and its fact together. If that fact is lost, the portal tells it a little later.</summary>
     private const long TogetherMicroseconds = 10_000_000;
 
     private readonly ILookup<(long? Failover, string Subject), AvailabilitySpan> _stored =

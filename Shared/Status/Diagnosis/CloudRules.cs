@@ -11,7 +11,7 @@ internal static class CloudRules
         from report in view.Reports
         from cloud in (report.Cloud ?? []).OrderBy(one => one.State != CloudState.Failed)
         where cloud.State != CloudState.Ready && view.Group(cloud.Group) is not null
-        select Of(report.Node, cloud, $"{KeyedText.OrLegacy(cloud.Detail)}") with
+        select Of(report.Node, cloud, $"{cloud.Detail}") with
         {
             Nodes = [report.Node],
             Data = [("address", cloud.Address), ("waiting", cloud.State == CloudState.Attaching ? WaitReasons.Start : null)],

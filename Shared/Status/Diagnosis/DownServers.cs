@@ -92,7 +92,7 @@ internal sealed class DownServers(ClusterView view)
     private static Sentence Message(DownPort lead, List<DownPort> ports)
     {
         var services = Some(ports.SelectMany(port => port.Checks).Select(found => found.Check.Service));
-        var detail = KeyedText.OrLegacy(lead.Check.Detail);
+        var detail = lead.Check.Detail;
         if (ports.Count == 1)
         {
             return lead.FailsSelfTest

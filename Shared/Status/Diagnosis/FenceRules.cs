@@ -23,7 +23,7 @@ internal static class FenceRules
         if (failed.Count == tests.Count)
         {
             return Down(device, [.. failed.Select(test => test.Node)],
-                $"The fence device {device.Name} works from no node: {KeyedText.OrLegacy(failed[0].Result.Detail)}");
+                $"The fence device {device.Name} works from no node: {failed[0].Result.Detail}");
         }
 
         var needed =
@@ -36,7 +36,7 @@ internal static class FenceRules
 
     private static Finding Unusable(FenceDevice device, string fencer, string target, FenceReport test)
     {
-        var detail = KeyedText.OrLegacy(test.Detail);
+        var detail = test.Detail;
         Sentence message = $"{fencer} would have to fence {target}, but the fence device {device.Name} does not work from there: {detail}";
         return Down(device, [fencer], message) with { Data = [(Target, target)] };
     }

@@ -189,14 +189,14 @@ internal static class GroupRules
             .Where(found => !CopyRules.RepeatsImpairment(view.ReportOf(found.Node)!, @group, found.Report.Resource, found.Report.Detail))
             .GroupBy(found => found.Report.Resource, StringComparer.Ordinal)
         let nodes = alike.Select(found => found.Node).ToList()
-        let detail = KeyedText.OrLegacy(alike.First().Report.Detail)
+        let detail = alike.First().Report.Detail
         select new Finding(ProblemCode.ResourceImpaired, Warning, SubjectKind.Group, @group.Name,
             $"Resource {alike.Key} of {@group.Name} runs on {Names(nodes)}, but may not serve: {detail}", ProblemRemedies.RepairResource)
         { Item = alike.Key, Nodes = nodes };
 
     private static Sentence Detail(GroupReport report, string error) => report is { FailedResource: { } resource, Failures: { } count }
-        ? (Sentence)$"{KeyedText.OrLegacy(error)} (resource {resource}, failures: {count})"
-        : $"{KeyedText.OrLegacy(error)}";
+        ? (Sentence)$"{error} (resource {resource}, failures: {count})"
+        : $"{error}";
 
     private static DateTimeOffset? FailedAt(ClusterView view, string node, GroupReport state) =>
         state.FailedAtUptimeMs is { } uptime && view.ReportOf(node) is { } report

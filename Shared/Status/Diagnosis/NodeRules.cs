@@ -57,7 +57,7 @@ internal static class NodeRules
         return (view.HasQuorum ? report.Membership.Quorate : partition.Contains(node)) ? null
             : new(ProblemCode.NodePartitioned, severity, SubjectKind.Node, node,
                 lack is null ? (Sentence)$"{node} is up, but is partitioned from {others} and has no quorum."
-                    : $"{node} is up, but is partitioned from {others} and has no quorum. It reports: {KeyedText.OrLegacy(lack.Detail)}",
+                    : $"{node} is up, but is partitioned from {others} and has no quorum. It reports: {lack.Detail}",
                 ProblemRemedies.RestoreHeartbeats)
             { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.Drill, NodeWarning.NoKeys, NodeWarning.LeftOver) };
     }
@@ -210,6 +210,6 @@ internal static class NodeRules
         from check in report.Preflight
         where check is { Grade: "bad", Check: not (PreflightCheck.Modules or PreflightCheck.Daemons) }
         select new Finding(ProblemCode.HostUnready, Warning, SubjectKind.Node, report.Node,
-            $"A check of the host {report.Node} has failed: {KeyedText.OrLegacy(check.Detail)}", ProblemRemedies.PrepareHost)
+            $"A check of the host {report.Node} has failed: {check.Detail}", ProblemRemedies.PrepareHost)
         { Item = check.Check };
 }

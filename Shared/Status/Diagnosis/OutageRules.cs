@@ -57,7 +57,7 @@ internal static class OutageRules
             && condition is { Kind: ConditionReport.HostKind, State: ConditionState.Pending }) is { } obstacle
             ? down with
             {
-                Message = $"Group {plan.Group} does not start on {node}: {KeyedText.OrLegacy(obstacle.Detail)}",
+                Message = $"Group {plan.Group} does not start on {node}: {obstacle.Detail}",
                 Suspects =
                     Keys(node, NodeWarning.OtherCluster, NodeWarning.PeerUnheard, NodeWarning.DuplicateAddress, NodeWarning.PathUnusable),
                 EndsWithCause = true,
@@ -72,7 +72,7 @@ internal static class OutageRules
 
     private static Finding Blocked(GroupView group, string node, GroupReport report) =>
         new(ProblemCode.GroupBlocked, Critical, SubjectKind.Group, group.Name,
-            report.Error is { Length: > 0 } error ? (Sentence)$"Group {group.Name} is blocked on {node}: {KeyedText.OrLegacy(error)}"
+            report.Error is { Length: > 0 } error ? (Sentence)$"Group {group.Name} is blocked on {node}: {error}"
                 : $"Group {group.Name} is blocked on {node}.",
             ProblemRemedies.CleanUp(group.Name, node))
         {

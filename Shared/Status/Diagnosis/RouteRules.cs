@@ -34,7 +34,7 @@ internal static class RouteRules
         if (report.Conditions.FirstOrDefault(c => c is { Kind: ConditionReport.RoutingKind, RulesOut: true }) is { } lack)
         {
             yield return new(ProblemCode.RoutingDown, Warning, SubjectKind.Node, report.Node,
-                $"{report.Node} cannot announce routed VIPs: {KeyedText.OrLegacy(lack.Detail)}", report.Routing switch
+                $"{report.Node} cannot announce routed VIPs: {lack.Detail}", report.Routing switch
                 {
                     { Answers: true, Peerings: [] } => ProblemRemedies.CorrectPeerings,
                     { Answers: true } => ProblemRemedies.CheckPeering,

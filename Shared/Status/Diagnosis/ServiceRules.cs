@@ -61,7 +61,7 @@ internal static class ServiceRules
         var (report, first) = failed[0];
         var servers = Some(failed.Select(found => found.Check.RealServer));
         return new(ProblemCode.ServersUnreachable, Warning, SubjectKind.Node, report.Node,
-            $"{report.Node} cannot use {servers}, which another director can: {KeyedText.OrLegacy(first.Detail)}",
+            $"{report.Node} cannot use {servers}, which another director can: {first.Detail}",
             ProblemRemedies.ReachServers(report.Node))
         { Since = failed.Min(found => view.OnPortalClock(report, found.Check.Since)), Data = [("service", first.Service)] };
     }
@@ -133,7 +133,7 @@ internal static class ServiceRules
             .GroupBy(found => found.Row.Name ?? found.Row.Local, StringComparer.Ordinal)
         let nodes = alike.Select(found => found.Node).ToList()
         select new Finding(ProblemCode.TableRefused, Warning, SubjectKind.Service, alike.Key,
-            $"The kernel of {Names(nodes)} refuses a part of {alike.Key}: {KeyedText.OrLegacy(alike.First().Row.Refused[0])}",
+            $"The kernel of {Names(nodes)} refuses a part of {alike.Key}: {alike.First().Row.Refused[0]}",
             ProblemRemedies.FixRefusal)
         { Nodes = nodes };
 
@@ -142,7 +142,7 @@ internal static class ServiceRules
         if (report.Table.Drift is [var first, ..])
         {
             yield return new(ProblemCode.TableDrift, Warning, SubjectKind.Node, report.Node,
-                $"Another program changed the IPVS table of {report.Node}: {KeyedText.OrLegacy(first)}",
+                $"Another program changed the IPVS table of {report.Node}: {first}",
                 ProblemRemedies.EndDrift);
         }
 

@@ -15,7 +15,7 @@ internal static class WarningRules
             .GroupBy(warning => (Code: NodeWarning.CodeOf(warning), Item: WarningDescriptors.Of(warning).ItemOf(warning)))
         let descriptor = WarningDescriptors.Of(alike.Key.Code)
         let warning = alike.Take(MostDetails)
-            .Aggregate((all, next) => Sentence.Text($"{KeyedText.OrLegacy(all)}; {NodeWarning.DetailOf(next)}"))
+            .Aggregate((all, next) => Sentence.Text($"{all}; {NodeWarning.DetailOf(next)}"))
         let severity = CopyRules.HasLostWrites(warning) ? ProblemSeverity.Critical : Severity(descriptor, report)
         select new Finding(descriptor.Code, severity, SubjectKind.Node, report.Node,
             Message(report.Node, warning), Remedy(view, warning))
@@ -41,7 +41,7 @@ internal static class WarningRules
     {
         NodeWarning.RecordsUnconfirmed => (Sentence)($"A change of the voters waits for {NodeWarning.DetailOf(warning)}, because the "
             + $"other nodes may lack the latest attributes or DRBD records."),
-        _ => $"{node} warns: {KeyedText.OrLegacy(warning)}",
+        _ => $"{node} warns: {warning}",
     };
 
     /// <summary>An agent gives the reason for no-ip-vs as a warning of forwarding.</summary>

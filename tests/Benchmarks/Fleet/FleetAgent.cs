@@ -9,7 +9,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Benchmarks.Fleet;
 
 /// <summary>An agent as the portal sees it, with the real one's sign-in, pace, time limits and retries. It has no disk.</summary>
-internal sealed class FleetAgent(Guid id, ECDsa key, NodeReport state, bool takesPace, HttpClient http) : IDisposable
+internal sealed class FleetAgent(Guid id, ECDsa key, NodeReport state, HttpClient http) : IDisposable
 {
     private static readonly EndlessRetry Retry = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
@@ -95,8 +95,8 @@ internal sealed class FleetAgent(Guid id, ECDsa key, NodeReport state, bool take
         await hub.ConnectAsync(new Uri(portal, "hubs/agent"), $"{id:D}.{nonce}.{PortalSignIn.Sign(id, nonce, key)}", http, limit.Token);
         var hello = new AgentHello("bench", "1", _state.RevisionNumber, _state.RevisionHash)
         {
-            KeyGeneration = takesPace ? _keys : null,
-            TakesPace = takesPace,
+            KeyGeneration = _keys,
+            TakesPace = true,
         };
         var welcome = (await hub.InvokeAsync(nameof(IAgentHub.Hello), JsonSerializer.Serialize(hello, ContractJson.Default.AgentHello)))
             .Deserialize(ContractJson.Default.AgentWelcome)!;

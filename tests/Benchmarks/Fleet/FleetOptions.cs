@@ -6,7 +6,7 @@ namespace ClusterPortal.Benchmarks.Fleet;
 internal sealed record FleetOptions
 {
     public const string Usage = "usage: ./portal bench portal [cpu|memory|wal|replicas|weight|ack|restart|enrol...] [--agents 5000] "
-        + "[--nodes 5] [--seconds 60] [--warm-up 30] [--saves 100] [--services 1000,10000] [--protocol current|released] [--peer CHECKOUT]";
+        + "[--nodes 5] [--seconds 60] [--warm-up 30] [--saves 100] [--services 1000,10000] [--peer CHECKOUT]";
 
     private static readonly string[] AllRows = ["cpu", "memory", "wal", "replicas", "weight", "ack", "restart", "enrol"];
 
@@ -25,15 +25,10 @@ internal sealed record FleetOptions
 
     public IReadOnlyList<int> Services { get; init; } = [1_000, 10_000];
 
-    /// <value>False: agents of the first release, which send a whole report every second.</value>
-    public bool TakesPace { get; init; } = true;
-
     /// <returns>Null: not understood.</returns>
     public static FleetOptions? Parse(ReadOnlySpan<string> args) => args switch
     {
         [] => new(),
-        ["--protocol", var name and ("current" or "released"), .. var rest] when Parse(rest) is { } o =>
-            o with { TakesPace = name is "current" },
         ["--services", var list, .. var rest] when Parse(rest) is { } o && list.Split(',').All(n => Number(n) > 0) =>
             o with { Services = [.. list.Split(',').Select(Number)] },
         [['-', ..] name, var value, .. var rest] when Number(value) is > 0 and var number => Parse(rest)?.With(name, number),

@@ -17,7 +17,7 @@ internal sealed class SimulatedFleet(FleetOptions options) : IAsyncDisposable
 
     public string PublicKey => Convert.ToBase64String(_key.ExportSubjectPublicKeyInfo());
 
-    /// <summary>The agents are written into the database: enrolling thousands takes the first release hours.</summary>
+    /// <summary>The agents are written into the database: enrolling thousands takes too long.</summary>
     public async Task StartAsync(BenchPortal portal, BenchDatabase database, CancellationToken cancellationToken)
     {
         for (var i = 0; i < Math.Max(1, options.Agents / options.Nodes); i++)
@@ -35,7 +35,7 @@ internal sealed class SimulatedFleet(FleetOptions options) : IAsyncDisposable
         var topology = FleetSamples.Topology("c", options.Nodes);
         var states = topology.Nodes.ToDictionary(n => n.Name, n => FleetSamples.Report(topology, n.Name), StringComparer.Ordinal);
         foreach (var row in (await database.SqlAsync("SELECT id, node FROM agents ORDER BY cluster_id, node")).Split('\n'))
-            Agents.Add(new(Guid.Parse(row[..36]), _key, states[row[37..]], options.TakesPace, _http) { Portal = portal.Url });
+            Agents.Add(new(Guid.Parse(row[..36]), _key, states[row[37..]], _http) { Portal = portal.Url });
         foreach (var some in Agents.Chunk(50))
         {
             _running.AddRange(some.Select(a => Task.Run(() => a.RunAsync(_stop.Token), _stop.Token)));

@@ -354,12 +354,18 @@ public sealed partial class FakePortal : IPortal
         Task.FromResult<IReadOnlyList<AuditEntry>>(User?.Role is Roles.Operator or Roles.Viewer ? [] :
         [
             new(7, Now.AddMinutes(-12), "li", OperationKind.Drill, "web-pair", "firewall", "ok"),
-            new(6, Now.AddMinutes(-41), "li", AuditAction.SignIn, null, "with a password", "refused") { Address = "198.51.100.7" },
-            new(5, Now.AddHours(-1), "ada", AuditAction.ChangeTopology, "web-pair", "revision 12, one change: raise web1", "ok"),
-            new(4, Now.AddHours(-2), "portal", AuditAction.Rollback, "web-pair", "revision 11, 2 changes: revision 10 taken back: lvs-backup no longer hears web2", "ok"),
-            new(3, Now.AddHours(-2), "ada", OperationKind.Apply, "web-pair", "revision 10", "Taken back: lvs-backup no longer hears web2."),
-            new(2, Now.AddDays(-1), "token of ada", AuditAction.Enroll, "web-pair", "web1", "ok"),
-            new(1, Now.AddDays(-2), "ada", AuditAction.CreateUser, null, "li as operator", "ok"),
+            new(6, Now.AddMinutes(-41), "li", AuditAction.SignIn, null, Sentence.Text($"with a password"), "refused")
+            {
+                Address = "198.51.100.7",
+            },
+            new(5, Now.AddHours(-1), "ada", AuditAction.ChangeTopology, "web-pair",
+                Sentence.Text($"revision {12}, one change: {"raise web1"}"), "ok"),
+            new(4, Now.AddHours(-2), "portal", AuditAction.Rollback, "web-pair",
+                Sentence.Text($"revision {11}, {2} changes: {(Sentence)$"revision {10} rolled back: {PeerLost}"}"), "ok"),
+            new(3, Now.AddHours(-2), "ada", OperationKind.Apply, "web-pair", Sentence.Text($"revision {10}"),
+                Sentence.Text($"Rolled back: {PeerLost}.")),
+            new(2, Now.AddDays(-1), Sentence.Text($"token of {"ada"}"), AuditAction.Enroll, "web-pair", "web1", "ok"),
+            new(1, Now.AddDays(-2), "ada", AuditAction.CreateUser, null, Sentence.Text($"{"li"} as operator"), "ok"),
         ]);
 
     private List<Incident> IncidentsOf(string cluster)
@@ -382,4 +388,6 @@ public sealed partial class FakePortal : IPortal
         Calls.Add(call);
         return Task.FromResult(Refusal is { } refusal ? new Answer<T>(default, refusal) : new Answer<T>(value, null));
     }
+
+    private static Sentence PeerLost => $"heartbeats from {"web2"} no longer reach {"lvs-backup"}";
 }

@@ -96,7 +96,7 @@ public static class Samples
                 Table = director ? Table() : new TableReport(),
                 Checks = director ? Checks() : [],
                 Pings = [new PingReport("group1", Reachable: true, 0.4)],
-                Preflight = [new(PreflightCheck.Name, "good", name), new(PreflightCheck.Time, "warn", "The clock is not synchronised, so events of several nodes may stand in the wrong order. Start chrony or systemd-timesyncd. Failover does not depend on it."), new(PreflightCheck.Kernel, "good", "6.1.0-27-amd64"), new(PreflightCheck.Daemons, "good", "none is running")],
+                Preflight = [new(PreflightCheck.Name, "good", name), new(PreflightCheck.Time, "warn", Sentence.Text($"The clock is not synchronised, so events of several nodes may appear in the wrong order. Start chrony or systemd-timesyncd. Failover does not depend on it.")), new(PreflightCheck.Kernel, "good", "6.1.0-27-amd64"), new(PreflightCheck.Daemons, "good", "none is running")],
                 Counters = new SortedDictionary<string, long>(StringComparer.Ordinal) { ["heard"] = 36_000, ["heartbeats-sent"] = 12_000, ["refused-bad-tag"] = 3, ["replayed"] = 2 },
                 Warnings = director ? ["no-ip-vs"] : [],
             },
@@ -163,7 +163,7 @@ public static class Samples
     private static IReadOnlyList<CheckReport> Checks() =>
     [
         new CheckReport { Service = "http", RealServer = "192.168.2.252:80", State = CheckState.Up, At = Now.AddMilliseconds(-800), Since = Now.AddHours(-1), DurationMs = 3.1, Detail = "http 200" },
-        new CheckReport { Service = "http", RealServer = "192.168.2.253:80", State = CheckState.Down, At = Now.AddMilliseconds(-600), Since = Now.AddMinutes(-2), DurationMs = 0.4, FailuresInARow = 12, Detail = "connection refused" },
+        new CheckReport { Service = "http", RealServer = "192.168.2.253:80", State = CheckState.Down, At = Now.AddMilliseconds(-600), Since = Now.AddMinutes(-2), DurationMs = 0.4, FailuresInARow = 12, Detail = Sentence.Text($"connection refused") },
     ];
 
     public static ClusterEvent Event(long id, string node, string kind, EventSeverity severity, params (string Name, string Value)[] data) => new(

@@ -22,6 +22,6 @@ public static class SamplesChecked
         Kind = "tcp",
         State = fails ? ConditionState.Failing : ConditionState.Passing,
         RulesOut = fails,
-        Detail = fails ? "connection refused" : "connected",
+        Detail = fails ? Sentence.Text($"connection refused") : Sentence.Text($"connected"),
     };
 }

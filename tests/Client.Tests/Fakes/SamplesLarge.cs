@@ -51,7 +51,7 @@ public static class SamplesLarge
         At = Samples.Now.AddSeconds(-1),
         DurationMs = 0.8,
         State = IsDown(service, server) ? CheckState.Down : CheckState.Up,
-        Detail = IsDown(service, server) ? "connection refused" : "http 200",
+        Detail = IsDown(service, server) ? Sentence.Text($"connection refused") : "http 200",
     };
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

@@ -28,7 +28,7 @@ internal static class Guarded
     {
         Resources = report.Node != "lvs-master" ? [] :
         [
-            new() { Resource = "data", Group = "database", State = GroupState.Started, Detail = "mounted on /srv/db", Since = Samples.Now.AddDays(-2), At = Samples.Now.AddSeconds(-4) },
+            new() { Resource = "data", Group = "database", State = GroupState.Started, Detail = Sentence.Text($"mounted on {"/srv/db"}"), Since = Samples.Now.AddDays(-2), At = Samples.Now.AddSeconds(-4) },
             new() { Resource = "postgres", Group = "database", State = GroupState.Failed, Detail = "failed (failed)", Since = Samples.Now.AddMinutes(-3), At = Samples.Now.AddSeconds(-2) },
         ],
         FenceDevices = [.. Devices.Where(d => !d.Nodes.Contains(report.Node)).Select(d => new FenceReport(d.Name, d.Name != "ipmi-backup" || report.Node == "web1", d.Name == "ipmi-backup" && report.Node != "web1" ? "monitor: took longer than 20000 ms and was ended" : "", Samples.Now.AddMinutes(-2)))],

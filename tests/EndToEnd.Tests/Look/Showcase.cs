@@ -43,7 +43,7 @@ public static class Showcase
         portal.Earlier[1] = topology with { Description = "before the revision that an incident names" };
         portal.Defaults = new(["ops@example.net", "https://chat.example.net/***"], IsChinese: false, Version: 1);
         portal.History.AddRange([Check(7, EventKind.CheckFailed), Check(6.5, EventKind.CheckRecovered), Check(0.03, EventKind.CheckFailed)]);
-        portal.History.Add(Samples.Event(-2_000, "lvs-master", EventKind.TableDrift, EventSeverity.Warning, ("what", "192.168.2.254:80, server 192.168.2.252:80: is missing")) with { At = Samples.Now.AddMinutes(-9) });
+        portal.History.Add(Samples.Event(-2_000, "lvs-master", EventKind.TableDrift, EventSeverity.Warning, ("what", Sentence.Text($"{"192.168.2.254:80"}, server {"192.168.2.252:80"}: is missing"))) with { At = Samples.Now.AddMinutes(-9) });
         portal.History.AddRange(Enumerable.Range(1, ManyEvents).Select(i => Samples.Events()[i % 5] with { Id = -i, At = Samples.Now.AddSeconds(-60 - (i * 7)) }));
         return portal;
     }
@@ -61,7 +61,7 @@ public static class Showcase
     /// <summary>Somebody is at work with ipvsadm.</summary>
     private static ClusterStatus Drifted(ClusterStatus status) => status with
     {
-        Nodes = [.. status.Nodes.Select(n => n.Name != "lvs-master" ? n : n with { Report = n.Report! with { Table = n.Report.Table with { Drift = ["192.168.2.254:80, server 192.168.2.250:80: weight is 5, wanted 0"] } } })],
+        Nodes = [.. status.Nodes.Select(n => n.Name != "lvs-master" ? n : n with { Report = n.Report! with { Table = n.Report.Table with { Drift = [Sentence.Text($"{(Sentence)$"{"192.168.2.254:80"}, server {"192.168.2.250:80"}"}: {(Sentence)$"weight"} is {5}, expected {0}")] } } })],
     };
 
     private static ClusterStatus Named(ClusterStatus status, string name) => status with
@@ -94,7 +94,7 @@ public static class Showcase
     private static ClusterEvent Check(double hours, string kind)
     {
         var (at, order) = (Samples.Now.AddHours(-hours), (long)(-hours * 1_000));
-        return Samples.Event(order - 1_000, "lvs-backup", kind, kind == EventKind.CheckFailed ? EventSeverity.Warning : EventSeverity.Info, ("service", "http"), ("server", "192.168.2.253:80"), ("detail", kind == EventKind.CheckFailed ? "connection refused" : "http 200")) with { At = at, Order = order };
+        return Samples.Event(order - 1_000, "lvs-backup", kind, kind == EventKind.CheckFailed ? EventSeverity.Warning : EventSeverity.Info, ("service", "http"), ("server", "192.168.2.253:80"), ("detail", kind == EventKind.CheckFailed ? Sentence.Text($"connection refused") : "http 200")) with { At = at, Order = order };
     }
 
     /// <summary>Just created: no agent yet.</summary>
@@ -155,7 +155,7 @@ public static class Showcase
         new()
         {
             Id = Guid.NewGuid(), Kind = OperationKind.Apply, Subject = "13", By = "ada", Why = "more for web1", StartedAt = Samples.Now.AddSeconds(-9), State = OperationState.Running, MayCancel = true, Revision = 13,
-            Steps = [new("web1", OperationState.Done), new("web2", OperationState.Done), new("lvs-backup", OperationState.Running, "is watched"), new("lvs-master", OperationState.Waiting, "is away, and takes the revision when it is back")],
+            Steps = [new("web1", OperationState.Done), new("web2", OperationState.Done), new("lvs-backup", OperationState.Running, Sentence.Text($"checking health")), new("lvs-master", OperationState.Waiting, Sentence.Text($"disconnected; gets the revision when it reconnects"))],
         },
         new()
         {
@@ -167,13 +167,14 @@ public static class Showcase
         {
             Id = Guid.NewGuid(), Kind = OperationKind.SelfTest, Subject = "http", By = "li", StartedAt = Samples.Now.AddMinutes(-40), EndedAt = Samples.Now.AddMinutes(-40).AddSeconds(3), State = OperationState.Done,
             Steps = [new("lvs-backup", OperationState.Done)],
-            Findings = ["web1 (192.168.2.252:80) answers requests to 192.168.2.254 after 0.8 ms.", "web2 (192.168.2.253:80) answers on its own address, but not a test from 192.168.2.250 to 192.168.2.254. Check that it has that address on lo and listens there, and that its firewall admits the test.", "Only this node answers for 192.168.2.254."],
+            Findings = [Sentence.Text($"{"web1 (192.168.2.252:80)"} answers requests to {"192.168.2.254"} after {0.8} ms."), "web2 (192.168.2.253:80) answers on its own address, but not a test from 192.168.2.250 to 192.168.2.254. Check that it has that address on lo and listens there, and that its firewall admits the test.", Sentence.Text($"Only this node answers for {"192.168.2.254"}.")],
         },
         new()
         {
             Id = Guid.NewGuid(), Kind = OperationKind.Drain, Subject = "http/192.168.2.252:80", By = "li", StartedAt = Samples.Now.AddDays(-2), EndedAt = Samples.Now.AddDays(-1), State = OperationState.Failed,
-            Steps = [new("cluster", OperationState.Failed, "37 connections are still open")],
-            Error = "It was asked for and is not through after 24 hours: 37 connections are still open.",
+            Steps = [new("cluster", OperationState.Failed, Sentence.Text($"{37} connections are still open"))],
+            Error = Sentence.Text(
+                $"The action was requested but has not finished after {24} hours: {(Sentence)$"{37} connections are still open"}."),
         },
     ];
 
@@ -187,7 +188,7 @@ public static class Showcase
         return new DrillStepReport(name, cuts, outcome, outcome, AsPredicted: true);
     }
 
-    private static TopologyPlan Plan() => new([new("/timing/warntimeMs", "warntime-too-long", "warntime (1000 ms) is not below deadtime (900 ms): no heartbeat will ever be reported as late.", "warning")], [new("/nodes/lvs-master/priority", "changed", "200", "210")])
+    private static TopologyPlan Plan() => new([new("/timing/warntimeMs", "warntime-too-long", Sentence.Text($"warntime ({1000} ms) is not below deadtime ({900} ms): no heartbeat will ever be reported as late."), "warning")], [new("/nodes/lvs-master/priority", "changed", "200", "210")])
     {
         Nodes =
         [
@@ -202,7 +203,7 @@ public static class Showcase
 
     private static WhatIfAnswer Prediction() => new()
     {
-        Notes = ["lvs-master is taken to be off: nobody hears it."],
+        Notes = [Sentence.Text($"{"lvs-master"} is assumed to be off, because no node receives its heartbeats.")],
         Partitions = [new(["lvs-backup", "web1"], 2, 3, false, null), new(["web2"], 1, 3, false, null)],
         Groups = [new("lvs", "lvs-backup", null, null, Samples.Candidates())],
         Services = [new("http", ["192.168.2.252:80"], null)],

@@ -170,15 +170,6 @@ public sealed class AlertConditionTests
     }
 
     [Fact]
-    public void An_outage_that_an_older_portal_opened_ends_with_its_downtime()
-    {
-        var alert = new ClusterAlert("group-down", "vip", Pictures.Now, new Dictionary<string, string> { ["reason"] = "group-down" });
-        var end = new ProblemNotices(new PlainWording()).Resolved("web", alert, Pictures.Now.AddSeconds(90));
-        Assert.Equal("[resolved] alert-opened (2026-12-18 10:01:30 UTC)\nDowntime: 90 s\n/web",
-            new Alert("web", Pictures.Now, [end.Headline()]) { Notices = [end] }.Text());
-    }
-
-    [Fact]
     public void A_group_whose_first_resource_is_disabled_is_not_down()
     {
         var (group, stopped) = (Healthy.Topology.Groups[0], Healthy.With("lb1", r => r with { Groups = [] }));

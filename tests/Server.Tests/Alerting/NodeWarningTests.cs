@@ -75,16 +75,6 @@ public sealed class NodeWarningTests
     public void Warnings_that_cannot_be_told_apart_are_all_in_one_problem() => Assert.Equal("newer one; two",
         Assert.Single(ClusterView.Of(Warning("newer one", "newer two", "newer one")).Problems).Data["warning"]);
 
-    [Fact]
-    public void An_alert_of_an_earlier_release_stays_open_for_its_own_item()
-    {
-        ClusterAlert stored = new(NodeWarning.UnorderedCopy, "lb2", Pictures.Now,
-            new Dictionary<string, string>(StringComparer.Ordinal) { ["warning"] = MailCopy });
-        var status = Warning(WebCopy, MailCopy) with { Alerts = new([stored], []) };
-        var change = Assert.Single(new AlertTimers(silenceSeconds: 1, holdSeconds: 0).Look(status, Pictures.Now));
-        Assert.Equal((WebCopy, true), (change.Alert.Data["warning"], change.Open));
-    }
-
     private static string KeyOf(string warning) => ClusterView.Of(Warning(warning)).Problems.Single(p => p.Subject == "lb2").Key;
 
     private static ClusterStatus Warning(params string[] warnings) => Healthy.With("lb2", r => r with { Warnings = warnings });

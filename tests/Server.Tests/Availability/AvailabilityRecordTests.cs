@@ -140,14 +140,23 @@ public sealed class AvailabilityRecordTests
     [Fact]
     public void A_first_start_and_a_stop_on_purpose_are_no_outage_but_a_start_that_does_not_come_is()
     {
-        _web = new() { AgentVersion = "0.6.0" };
         var disabled = Stopped with { Topology = Served.Topology with { Groups = [Served.Topology.Groups[0] with { Disabled = true }] } };
-        foreach (var (status, seconds) in new[] { (Stopped, 90), (Served, 5), (disabled, 90), (Stopped, 5), (Served, 5), (disabled, 5) })
-            _web.Play(status, seconds);
+        _web.Play(Stopped, 90);
+        RunAndDisable(90);
+        _web.Play(Stopped, 5);
+        RunAndDisable(5);
         Assert.Empty(_web.Incidents());
         _web.Play(Stopped, 71);
 
         Assert.InRange(Assert.Single(_web.Incidents()).DowntimeLowMs!.Value, 10_000, 11_000);
+
+        void RunAndDisable(int seconds)
+        {
+            _web.Start("lb1", 0);
+            _web.Play(Served, 5);
+            _web.Tell(new(Signal.Holds, "lb1", "group:vip"), SignalValue.Off, 0, 0);
+            _web.Play(disabled, seconds);
+        }
     }
 
     [Theory]
@@ -229,19 +238,6 @@ public sealed class AvailabilityRecordTests
         }
 
         Assert.Equal(Enumerable.Repeat<long?>(2_100, 8), _web.Incidents().Select(one => one.DowntimeMs));
-    }
-
-    [Fact]
-    public void The_move_of_agents_without_facts_is_bracketed_by_their_reports()
-    {
-        _web = new() { AgentVersion = "0.6.0" };
-        _web.Happen(0, "lb1", EventKind.GroupStarted, ("group", "vip"));
-        _web.Play(Served, 20);
-        _web.Happen(-305, "lb1", EventKind.GroupStopping, ("group", "vip"));
-        _web.Happen(-300, "lb2", EventKind.GroupStarted, ("group", "vip"));
-        _web.Play(Moved, 10);
-
-        AssertOneRecord(0, 1_400);
     }
 
     [Theory]

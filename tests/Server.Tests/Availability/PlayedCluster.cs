@@ -32,8 +32,6 @@ internal sealed class PlayedCluster
 
     public ClusterHistory History { get; private set; } = ClusterHistory.Empty(Served.Topology);
 
-    public string AgentVersion { get; init; } = "0.7.0";
-
     public int HeldEvents { get; init; } = ClusterPicture.HeldEvents;
 
     public int Writes { get; set; }
@@ -53,8 +51,7 @@ internal sealed class PlayedCluster
         History = ReferenceEquals(status.Topology, History.Record.Topology) ? History : History.With(status.Topology);
         for (var end = Now.AddSeconds(looks); Now < end; Now = Now.AddSeconds(1))
         {
-            var nodes = status.Nodes.Select(n =>
-                n with { ReportedAt = Now, Report = n.Report! with { At = Now, AgentVersion = AgentVersion } });
+            var nodes = status.Nodes.Select(n => n with { ReportedAt = Now, Report = n.Report! with { At = Now } });
             _last = ClusterView.Judged(status with { At = Now, Nodes = [.. nodes] }, _last.Problems);
             _starts = _starts.With(ClusterView.Of(_last));
             _outages.Look(History, () => _last, Now);

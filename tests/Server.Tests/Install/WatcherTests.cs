@@ -157,13 +157,12 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_older_agent_and_a_member_get_no_revision_and_no_keys_are_taken_from_a_watcher()
+    public async Task A_member_gets_no_revision_and_no_keys_are_taken_from_a_watcher()
     {
         var machine = await AddAsync("lb1", "");
         var keys = Head.Keys;
         var own = new HeldState(null, ClusterKeys.NewRing() with { Generation = 9 }).Pack();
 
-        Assert.Contains("too old", await RefusalAsync(Hello with { CanWatch = false }));
         Assert.Contains("adoption-command", await RefusalAsync(Hello with { RevisionNumber = 5 }));
         await SayAsync(machine, Hello with { KeyGeneration = 9, State = own });
 

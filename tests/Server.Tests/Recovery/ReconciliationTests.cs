@@ -100,14 +100,14 @@ public sealed class ReconciliationTests(PortalFixture portal)
     }
 
     [Fact]
-    public async Task Released_agents_that_are_ahead_get_nothing_and_block_changes_until_one_is_upgraded()
+    public async Task Agents_that_are_ahead_get_nothing_and_block_changes_until_one_has_sent_its_state()
     {
         var lost = await LoseAsync(upTo: 3);
         await using var lb1 = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
         await using var lb2 = await TestAgent.ConnectAsync(portal, _cluster, "lb2");
 
-        await Assert.ThrowsAsync<HubException>(() => lb1.HelloAsync(3, lost[3].Hash));
-        await Assert.ThrowsAsync<HubException>(() => lb2.HelloAsync(3, lost[3].Hash));
+        Assert.True((await lb1.HelloAsync(3, lost[3].Hash)).WantsState);
+        Assert.True((await lb2.HelloAsync(3, lost[3].Hash)).WantsState);
 
         var status = await portal.UntilAsync(_cluster, s => s.UnknownRevisions.Count == 2);
         Assert.Equal("revision-unknown", ClusterJudge.Verdict(status, status.At).Data["reason"]);

@@ -38,17 +38,14 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
     }
 
     [Fact]
-    public async Task Only_an_agent_that_offers_it_is_slowed_down_and_only_until_somebody_watches_on_any_replica()
+    public async Task An_agent_is_slowed_down_only_until_somebody_watches_on_any_replica()
     {
         await CreateAsync();
         await using var current = await TestAgent.ConnectAsync(_first, _cluster, "lb1");
-        await using var released = await TestAgent.ConnectAsync(_first, _cluster, "lb2");
-        var (paces, toReleased) = (PacesOf(current), PacesOf(released));
-        await current.Hub.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), new AgentHello("test", "0", 0, "") { TakesPace = true });
-        await released.HelloAsync();
+        var paces = PacesOf(current);
+        await current.HelloAsync();
         await current.ReportAsync(TestAgent.Report("lb1", 1));
         await UntilPaceAsync(current, () => paces.LastOrDefault()?.CountersMs > 1_000);
-        await released.ReportAsync(TestAgent.Report("lb2", 1));
 
         using var admin = _second.Admin();
         await Wait.UntilAsync(
@@ -61,7 +58,6 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
             "the agent is asked for every report");
         var sequence = 1;
         await ShownAsync(n => n.Report?.Sequence > 1, () => current.ReportAsync(TestAgent.Report("lb1", ++sequence)));
-        Assert.Empty(toReleased);
     }
 
     /// <summary>PostgreSQL empties unlogged tables after a crash, and a promoted standby has none of their rows.</summary>
@@ -77,32 +73,6 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
         await Wait.UntilAsync(async () => await CountAsync(row) == 1, "the report is back");
         var since = DateTimeOffset.UtcNow;
         await ShownAsync(n => n.Connected && n.ReportedAt > since, () => AliveAsync(agent));
-    }
-
-    /// <summary>It is played by its own statements: it has no roster, and writes each report every second.</summary>
-    [Fact]
-    public async Task A_replica_of_the_first_release_is_heard_and_gets_every_report()
-    {
-        var id = await CreateAsync();
-        var (older, report) = (Guid.NewGuid(), JsonSerializer.Serialize(TestAgent.Report("lb1", 7), ContractJson.Default.NodeReport));
-        Task BeatAsync() => _first.SqlAsync(
-            $"""
-            INSERT INTO replicas (id, seen_at) VALUES ('{older}', now()) ON CONFLICT (id) DO UPDATE SET seen_at = now();
-            INSERT INTO shared_reports (cluster_id, node, replica, seen_at, report) VALUES ('{id}', 'lb1', '{older}', now(), '{report}')
-            ON CONFLICT (cluster_id, node) DO UPDATE SET seen_at = now()
-            """);
-        await ShownAsync(n => n is { Connected: true, Report.Sequence: 7 }, BeatAsync);
-        await Wait.UntilAsync(
-            async () =>
-            {
-                await BeatAsync();
-                return _first.Services.GetRequiredService<Pacing>().Of(_first.Live.Find(id)!) == ReportPace.EverySecond
-                    && !_first.Live.IsDivided;
-            },
-            "agents report every second");
-
-        await _first.SqlAsync($"DELETE FROM replicas WHERE id = '{older}'; DELETE FROM shared_reports WHERE replica = '{older}'");
-        await ShownAsync(n => !n.Connected);
     }
 
     [Fact]

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Reflection;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.RegularExpressions;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Health.Checks;
@@ -27,10 +25,8 @@ public sealed partial class MessageTests
 
     private static readonly Dictionary<string, string> English = MessageCatalog.Read(typeof(MessageCatalog), CultureInfo.InvariantCulture);
     private static readonly Dictionary<string, string> Chinese = MessageCatalog.Read(typeof(Messages), new CultureInfo("zh-Hans"));
-    private static readonly Dictionary<string, string> Released =
-        MessageCatalog.Read(typeof(ReleasedMessages), CultureInfo.InvariantCulture);
 
-    /// <summary>Records and agents since 0.2.0 carry these keys. A key keeps its arguments, so one wording suffices.</summary>
+    /// <summary>Records since 0.2.0 carry these keys. A key keeps its arguments, so one wording suffices.</summary>
     private static readonly Dictionary<string, string> Keyed =
         new[]
         {
@@ -63,12 +59,12 @@ public sealed partial class MessageTests
     [Fact]
     public void Every_key_has_Chinese() =>
         None($"Add these keys to {ChineseFile}. A released key stays there when its message is deleted, because old records use it.",
-            English.Keys.Union(Released.Keys.Concat(Keyed.Keys), StringComparer.Ordinal).Where(k => !Chinese.ContainsKey(k)));
+            English.Keys.Union(Keyed.Keys, StringComparer.Ordinal).Where(k => !Chinese.ContainsKey(k)));
 
     [Fact]
     public void No_Chinese_is_left_without_a_key() =>
         None($"Remove these keys from {ChineseFile}, or add them to {CatalogFile}.",
-            Chinese.Keys.Where(k => !English.ContainsKey(k) && !Released.ContainsKey(k) && !Keyed.ContainsKey(k)));
+            Chinese.Keys.Where(k => !English.ContainsKey(k) && !Keyed.ContainsKey(k)));
 
     [Fact]
     public void All_wordings_of_a_key_have_the_same_arguments()
@@ -76,19 +72,8 @@ public sealed partial class MessageTests
         None($"In {CatalogFile}, use {{0}}, {{1}} and so on exactly once each, in any order.",
             English.Where(e => !MessageCatalog.Placeholders(e.Value).Order().Index().All(p => p.Index == p.Item)).Select(e => e.Key));
         None("The English, the Chinese and the released wording must use the same arguments. Other arguments need a new key.",
-            English.Concat(Released).Concat(Keyed).Where(e => Chinese.TryGetValue(e.Key, out var chinese)
+            English.Concat(Keyed).Where(e => Chinese.TryGetValue(e.Key, out var chinese)
                 && !MessageCatalog.Placeholders(chinese).ToHashSet().SetEquals(MessageCatalog.Placeholders(e.Value))).Select(e => e.Key));
-    }
-
-    [Fact]
-    public void The_released_wordings_are_frozen()
-    {
-        var all = string.Join('\n', Released.OrderBy(r => r.Key, StringComparer.Ordinal).Select(r => $"{r.Key}={r.Value}"));
-        Assert.True(
-            Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(all)))
-                == "0206dd854b12245d4684e57e3ee94977bc363386ed6221d2961493ed33deb51d",
-            $"Undo the change to Client/Text/ReleasedMessages.resx: old records and agents are recognised by it. "
-                + $"Reword in {CatalogFile}.");
     }
 
     private static void None(string instruction, IEnumerable<string> offenders)

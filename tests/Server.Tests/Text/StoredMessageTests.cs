@@ -14,11 +14,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterPortal.Server.Tests.Text;
 
-/// <summary>Messages whose English was reworded after the release, through the hub, the database and REST.</summary>
+/// <summary>Messages and their keys, through the hub, the database and REST.</summary>
 [Collection(PortalCollection.Name)]
 public sealed class StoredMessageTests(PortalFixture portal)
 {
-    private const string ReleasedRefusal = "its signature is not the portal's";
+    private const string UnkeyedRefusal = "its signature is not the portal's";
     private const string ReleasedRollback = "revision 3, one change: revision 2 taken back: lb2 no longer hears lb1";
 
     private readonly string _cluster = Samples.Name();
@@ -26,36 +26,36 @@ public sealed class StoredMessageTests(PortalFixture portal)
     private AuditLog Audit => portal.Services.GetRequiredService<AuditLog>();
 
     [Fact]
-    public async Task Events_of_a_released_agent_and_of_a_current_one_read_the_same_in_Chinese()
+    public async Task An_event_keeps_its_key_and_one_without_a_key_keeps_its_English()
     {
         await portal.CreateAsync(Samples.Topology(_cluster));
         var reworded = Sentence.Text($"it is not signed by the portal");
         await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
         await agent.EventsAsync(
-            TestAgent.Event(1, EventKind.RevisionRefused, 0, ("reason", ReleasedRefusal)),
+            TestAgent.Event(1, EventKind.RevisionRefused, 0, ("reason", UnkeyedRefusal)),
             TestAgent.Event(2, EventKind.RevisionRefused, 0, ("reason", reworded)));
 
         var page = await GetAsync<EventPage>($"clusters/{_cluster}/events?kind={EventKind.RevisionRefused}");
-        Assert.Equal([reworded, ReleasedRefusal], page.Events.Select(e => e.Data["reason"]));
+        Assert.Equal([reworded, UnkeyedRefusal], page.Events.Select(e => e.Data["reason"]));
         Assert.Equal(["revision.wrong-signature", null], page.Events.Select(e => e.KeyedData?["reason"].Key));
         var live = await portal.UntilAsync(_cluster, s => s.RecentEvents.Count(e => e.Kind == EventKind.RevisionRefused) == 2);
-        Assert.All(
-            page.Events.Concat(live.RecentEvents.Where(e => e.Kind == EventKind.RevisionRefused)),
-            e => Assert.Equal("签名不是门户的", Chinese(e.Data["reason"])));
+        var shown = page.Events.Concat(live.RecentEvents.Where(e => e.Kind == EventKind.RevisionRefused).OrderByDescending(e => e.Order));
+        Assert.Equal(["签名不是门户的", UnkeyedRefusal, "签名不是门户的", UnkeyedRefusal], shown.Select(e => Chinese(e.Data["reason"])));
     }
 
     [Fact]
-    public async Task A_released_agents_refusal_stays_translatable_inside_a_new_record()
+    public async Task An_agents_refusal_stays_translatable_inside_a_new_record()
     {
         await portal.CreateAsync(Samples.Topology(_cluster));
         await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
-        agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand _) => Task.FromResult(new CommandResult(Ok: false, ReleasedRefusal)));
+        var refusal = CommandResult.Refused($"it is not signed by the portal");
+        agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand _) => Task.FromResult(refusal));
         await agent.HelloAsync();
         var started = await portal.ActAsync(_cluster, OperationKind.Standby, new { node = "lb1", why = "connection refused" });
         await portal.EndedAsync(_cluster, started);
 
         var operation = await GetAsync<ClusterOperation>($"clusters/{_cluster}/operations/{started.Id}");
-        Assert.Equal((ReleasedRefusal, "签名不是门户的"), (operation.Error, Chinese(operation.Error!)));
+        Assert.Equal((refusal.Error, "签名不是门户的"), (operation.Error, Chinese(operation.Error!)));
         Assert.Equal("签名不是门户的", Chinese(operation.Steps[0].Detail));
         Assert.Equal("connection refused", Chinese(operation.Why));
     }
@@ -85,7 +85,7 @@ public sealed class StoredMessageTests(PortalFixture portal)
     }
 
     [Fact]
-    public async Task Released_and_new_audit_entries_form_one_chain_and_read_the_same_in_Chinese()
+    public async Task Released_and_new_audit_entries_form_one_chain()
     {
         await AppendAsReleasedAsync(ReleasedRollback);
         await AppendRewordedAsync();
@@ -94,7 +94,7 @@ public sealed class StoredMessageTests(PortalFixture portal)
         Assert.Null(await Audit.FirstBrokenAsync(CancellationToken.None));
         var entries = (await GetAsync<List<AuditEntry>>("audit")).FindAll(e => e.Cluster == _cluster);
         Assert.Equal([null, "audit.revision-one-change", null], entries.Select(e => e.KeyedDetail?.Key));
-        Assert.All(entries, e => Assert.Equal("版本 3，1 处更改：版本 2 已回滚：lb2 收不到 lb1 的心跳", Chinese(e.Detail)));
+        Assert.Equal([ReleasedRollback, "版本 3，1 处更改：版本 2 已回滚：lb2 收不到 lb1 的心跳", ReleasedRollback], entries.Select(e => Chinese(e.Detail)));
     }
 
     [Theory]
@@ -150,7 +150,7 @@ public sealed class StoredMessageTests(PortalFixture portal)
             "ok", CancellationToken.None);
     }
 
-    /// <summary>With the columns and the hash of the first release, as a portal that is not upgraded yet still writes them.</summary>
+    /// <summary>With the columns and the hash of 0.1.0.</summary>
     private async Task AppendAsReleasedAsync(string detail)
     {
         await using var db = await OpenAsync();

@@ -41,6 +41,7 @@ public sealed class FailoverLossTests
         Assert.Null(watch.Next(now, TimeSpan.Zero));
         Assert.Equal(ServiceResult.Confirmed, watch.Next(now, TimeSpan.FromSeconds(1)));
         Assert.Contains("no other node can take over vip any more", watch.Reasons(now), StringComparer.Ordinal);
+        Assert.All(watch.Reasons(now), reason => Assert.NotNull(KeyedText.Of(reason)));
     }
 
     [Fact]

@@ -1,9 +1,12 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Tests.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterPortal.Server.Tests.Trials;
 
@@ -61,6 +64,24 @@ public sealed class TrialTests(PortalFixture portal)
         await receiver.ToldAsync("The portal rolled back revision 2");
         var alert = Assert.Single(receiver.Alerts, one => (string?)one["kind"] == "rollback");
         Assert.Contains("no longer reach lb2", (string?)alert["cause"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_cause_of_an_automatic_rollback_is_queued_in_Chinese_too()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        _topology = _topology with { Alerts = new() { Webhooks = [receiver.Url] } };
+        var etag = await portal.CreateAsync(_topology);
+        await using var agents = await AgentsAsync(deafWith: 2);
+
+        await portal.EndedAsync(_topology.Name, await ApplyAsync(etag));
+
+        await receiver.ToldAsync("The portal rolled back revision 2");
+        await using var db = await portal.Services.GetRequiredService<IDbContextFactory<PortalDb>>().CreateDbContextAsync();
+        var cluster = portal.Live.Find(_topology.Name)!.Head.Id;
+        var queued = await db.Deliveries.Where(row => row.ClusterId == cluster).ToListAsync();
+        var notice = Assert.Single(queued.SelectMany(row => row.ReadNotices()), one => one.Kind == "rollback");
+        Assert.Contains("收不到", notice.Chinese!.Cause, StringComparison.Ordinal);
     }
 
     [Fact]

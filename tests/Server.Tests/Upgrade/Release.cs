@@ -43,6 +43,8 @@ public sealed record Release(string Commit, string Version)
             [$"{path} = {Shared.Topology.Secrets.HideWebhook(url.ToString())}"],
         JsonValue ms when path.EndsWith("/downtimeMs", StringComparison.Ordinal) => // 0.6.0 stored whole milliseconds, and showed fractions
             [$"{path} = {Math.Round((double)ms)}"],
+        JsonObject quoted when quoted["key"]?.ToString() == Shared.Contracts.KeyedMessage.LegacyKey => // it only wraps a plain text
+            Lines(quoted["args"]![0], path),
         JsonObject members => members.SelectMany(m => Lines(m.Value, $"{path}/{m.Key}")),
         JsonArray items => items.SelectMany((item, i) => Lines(item, $"{path}/{i}")).Append($"{path} has {items.Count} items"),
         _ => [$"{path} = {node?.ToJsonString()}"],
