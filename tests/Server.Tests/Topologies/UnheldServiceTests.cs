@@ -13,22 +13,19 @@ public sealed class UnheldServiceTests
     [Fact]
     public void A_service_that_no_director_holds_is_a_warning()
     {
-        var problem = Assert.Single(DeadServices(Groupless with { Address = "198.51.100.1" }, "0.6.0"));
+        var problem = Assert.Single(DeadServices(Groupless with { Address = "198.51.100.1" }));
         Assert.Equal((ProblemSeverity.Warning, Groupless.Name), (problem.Severity, problem.Subject));
     }
 
-    [Theory]
-    [InlineData("0.5.0", "Set the service's \"group\"")]
-    [InlineData("0.6.0", "Check the warnings")]
-    public void An_older_owner_needs_the_group_named(string version, string remedy) =>
-        Assert.StartsWith(remedy, Assert.Single(DeadServices(Groupless, version)).Remedy?.Message, StringComparison.Ordinal);
+    [Fact]
+    public void A_service_on_a_VIP_needs_no_group() =>
+        Assert.StartsWith("Check the warnings", Assert.Single(DeadServices(Groupless)).Remedy?.Message, StringComparison.Ordinal);
 
     /// <summary>With an empty table on the owner.</summary>
-    private static IEnumerable<ClusterProblem> DeadServices(VirtualService service, string version)
+    private static IEnumerable<ClusterProblem> DeadServices(VirtualService service)
     {
         var status = Pictures.Healthy(Farm with { VirtualServices = [service] }, "lb1").With("lb1", report => report with
         {
-            AgentVersion = version,
             Addresses = [new() { Address = Groupless.Address!, Set = true, GateOpen = true }],
             Table = new() { Kind = TableKind.Kernel },
         });
