@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
@@ -16,6 +17,9 @@ namespace ClusterPortal.Server.Api;
 public static class PartsApi
 {
     private const string RealServers = "realServers";
+
+    /// <summary>How often an addition is made again after other changes have come first.</summary>
+    private const int MostAttempts = 20;
 
     public static void Map(RouteGroupBuilder api)
     {
@@ -51,10 +55,10 @@ public static class PartsApi
             .WithSummary($"Get a {what}").RequireAuthorization(Roles.Viewer).Produces<T>();
         parts.MapPut("/{name}",
             (string cluster, string name, HttpContext http, [AsParameters] PartChange how) =>
-                ChangeAsync(cluster, http, how, (document, body) =>
-                    Put(document, at(name, http.Request.RouteValues), body!)))
+                PutAsync(cluster, http, how, at(name, http.Request.RouteValues)))
             .WithMetadata(new BodyExample(example.Added), new ParameterExample("name", example.AddedName))
-            .WithSummary($"Add or replace a {what}").RequireAuthorization(Roles.Admin).Accepts<T>("application/json").Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
+            .WithSummary($"Add or replace a {what}").RequireAuthorization(Roles.Admin).Accepts<T>("application/json").Produces<RevisionInfo>()
+            .WithMetadata(new WantsIfMatch(OrNew: true), new TakesReason());
         parts.MapPatch("/{name}",
             (string cluster, string name, HttpContext http, [AsParameters] PartChange how) =>
                 ChangeAsync(cluster, http, how, (document, body) =>
@@ -89,6 +93,28 @@ public static class PartsApi
             : Problems.Of(NotThere(address));
     }
 
+    /// <summary>With If-None-Match: *, only the part must be new, so several machines can add themselves at once.</summary>
+    private static async Task<IResult> PutAsync(string cluster, HttpContext http, PartChange how, PartAddress address)
+    {
+        if (http.IfMatchOrNew() is not { Value: null, Error: null })
+            return await ChangeAsync(cluster, http, how, (document, body) => Put(document, address, body!));
+        var part = await BodyAsync(http);
+        if (part.Error is { } unreadable)
+            return Problems.Of(unreadable);
+        for (var attempt = 1; ; attempt++)
+        {
+            if (how.Live.Find(cluster)?.Head is not { } head)
+                return Problems.NoCluster(cluster);
+            if (new DocumentParts(head.Topology).Find(address) is not null)
+                return Problems.Of(PortalError.Of(Codes.PreconditionFailed, $"\"{address.Name}\" exists. To replace it, send If-Match."));
+            var result = await ChangeAsync(head, head.ETag, http, how, document => Put(document, address, Copy(part.Value!)));
+            if (result is not IStatusCodeHttpResult { StatusCode: StatusCodes.Status412PreconditionFailed } || attempt == MostAttempts)
+                return result;
+        }
+
+        static JsonObject Copy(JsonObject entry) => entry.DeepClone().AsObject();
+    }
+
     private static async Task<IResult> ChangeAsync(
         string cluster, HttpContext http, PartChange how, Func<DocumentParts, JsonObject?, PortalError?> change)
     {
@@ -102,8 +128,15 @@ public static class PartsApi
         var body = await BodyAsync(http);
         if (body.Error is { } unreadable)
             return Problems.Of(unreadable);
+        return await ChangeAsync(head, etag.Value!, http, how, document => change(document, body.Value));
+    }
+
+    private static async Task<IResult> ChangeAsync(
+        ClusterHead head, string etag, HttpContext http, PartChange how, Func<DocumentParts, PortalError?> change)
+    {
+        var cluster = head.Name;
         var document = new DocumentParts(head.Topology);
-        if (change(document, body.Value) is { } refused)
+        if (change(document) is { } refused)
             return Problems.Of(refused);
         var json = document.Text;
         var parsed = TopologyText.Parse(json, head.Topology);
@@ -115,7 +148,7 @@ public static class PartsApi
             : parsed.Value!;
         if (how.DryRun)
             return TopologyApi.Planned(await how.Plans.PlanAsync(cluster, meant, askNodes: true, http.RequestAborted));
-        var edit = new TopologyEdit(http.Actor(), cluster, meant, etag.Value!, http.Why());
+        var edit = new TopologyEdit(http.Actor(), cluster, meant, etag, http.Why());
         return await TopologyApi.ChangeAsync(http, how.Admission, edit, new(how.Allow, how.Accept), isStaged: false);
     }
 

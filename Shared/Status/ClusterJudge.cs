@@ -31,6 +31,9 @@ public static class ClusterJudge
         EnabledResources.Of(topology).Groups.Where(g => !g.Disabled && g.Unmanaged != true)
             .SelectMany(g => g.Resources.OfType<IpResource>().Select(r => (r.Address, g)));
 
+    public static IReadOnlyList<AddressOwner> Owners(ClusterView view) =>
+        [.. Addresses(view.Status.Topology).Select(a => new AddressOwner(a.Address, view.HoldersOf(a.Address).FirstOrDefault()))];
+
     /// <summary>The director that the group's own preferences put first; null when none may run it. Constraints are ignored.</summary>
     public static string? Preferred(ClusterTopology topology, Group group)
     {
@@ -57,7 +60,7 @@ public static class ClusterJudge
             status.Nodes.Count(n => view.IsUp(n.Name)),
             status.Nodes.Count(n => n.Connected),
             view.Reports.Count(r => RevisionMatch.IsCurrent(status, r)),
-            [.. Addresses(status.Topology).Select(a => new AddressOwner(a.Address, view.HoldersOf(a.Address).FirstOrDefault()))],
+            Owners(view),
             status.Nodes.Max(n => n.ReportedAt),
             status.Failovers is [var newest, ..] ? newest : null)
         {

@@ -42,9 +42,7 @@ public sealed class ServedTests
         var problem = Assert.Single(ClusterView.Of(status).Problems);
         Assert.Equal(("partly-served:vip", ProblemSeverity.Warning), (problem.Key, problem.Severity));
         Assert.All(ClusterView.Of(status).Clients, one => Assert.Equal(ServedState.Unverified, one.State));
-        Assert.True(StatusCheck.Passes(ClusterView.Of(status).Verdict));
-        var behind = status.With("lb1", r => r with { RevisionNumber = 0, RevisionHash = "old" });
-        Assert.False(StatusCheck.Passes(ClusterView.Of(behind).Verdict));
+        Assert.False(StatusCheck.Passes(ClusterView.Of(status).Verdict));
         Assert.False(StatusCheck.Passes(ClusterView.Of(Seen(("lb2", Lost))).Verdict));
         Assert.Equal("not-served", Word(Seen(("lb2", Lost), ("lb2", arp), ("lb2", Lost with { Test = ClientTest.Check }))));
     }

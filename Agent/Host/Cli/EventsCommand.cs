@@ -21,11 +21,12 @@ internal sealed class EventsCommand(ParseResult parsed, Printer printer)
 
     public async Task RunAsync(TimeProvider time)
     {
-        var past = Unseen(Members.HistoryVerb).TakeLast(parsed.GetValue(EventFlags.Limit) ?? EventFlags.UsualLimit).ToList();
+        var past = Unseen(Members.HistoryVerb).TakeLast(EventFlags.LimitOf(parsed)).ToList();
         if (!parsed.GetValue(EventFlags.Follow))
         {
             var document = JsonSerializer.SerializeToNode(past, ContractJson.Default.IReadOnlyListClusterEvent)!;
             printer.Print(document, () => past.Select(Wording.EventLine));
+            SinceFlag.NoteIfCut(parsed, past.Count, EventFlags.LimitOf(parsed));
             return;
         }
 
@@ -68,6 +69,7 @@ internal sealed class EventsCommand(ParseResult parsed, Printer printer)
 
     private bool IsWanted(ClusterEvent e) =>
         e.Severity >= Enum.Parse<EventSeverity>(parsed.GetValue(EventFlags.Severity) ?? "debug", ignoreCase: true)
+        && e.At >= (parsed.GetValue(SinceFlag.Option) ?? e.At)
         && e.Node == (parsed.GetValue(EventFlags.Node) ?? e.Node)
         && e.Kind == (parsed.GetValue(EventFlags.Kind) ?? e.Kind);
 }

@@ -49,6 +49,8 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
 
     public Task GetAsync(string list) => Done(() => QueryCommands.Get(list, parsed, _printer));
 
+    public Task<IEnumerable<ClusterVip>> VipsAsync() => Task.FromResult(QueryCommands.Vips(parsed));
+
     public Task ConnectionsAsync() => Done(() => QueryCommands.PrintConnections(parsed, _printer));
 
     public Task PreviewAsync() => Done(() => QueryCommands.Preview(parsed, _printer));

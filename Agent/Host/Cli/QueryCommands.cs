@@ -33,6 +33,12 @@ internal static class QueryCommands
         print(args, printer);
     }
 
+    public static IEnumerable<ClusterVip> Vips(ParseResult args)
+    {
+        var status = Status(args);
+        return ClusterJudge.Owners(ClusterView.Of(status)).Select(vip => new ClusterVip(status.Topology.Name, vip.Address, vip.Node));
+    }
+
     private static ClusterStatus Status(ParseResult args) =>
         ActionWatch.Look(args.GetRequiredValue(Flags.StateDirectory), []).View.Status;
 

@@ -40,7 +40,7 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
 
     private static Command Events() => new("events", "Show the latest events, oldest first.")
     {
-        Flags.ClusterArgument, EventFlags.Follow, EventFlags.Limit, EventFlags.Node, EventFlags.Kind, EventFlags.Severity,
+        Flags.ClusterArgument, EventFlags.Follow, SinceFlag.Option, EventFlags.Limit, EventFlags.Node, EventFlags.Kind, EventFlags.Severity,
     };
 
     private static Command WithoutCluster(Command command, Action<ParseResult, Printer> run)
@@ -51,9 +51,14 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
 
     private Command Get()
     {
-        var get = new Command("get", "List nodes, groups, services, real servers, failovers, revisions and more.");
+        var get = new Command("get", "List nodes, groups, VIPs, services, real servers, failovers, revisions and more.");
         var lists = GetVerb.Lists().Select(list => Shared(list, backEnd => backEnd.GetAsync(list.Name)));
-        Array.ForEach([.. lists, .. GetCommand.OnlyOfPortal()], get.Add);
+        var vips = WithExitCode(VipsVerb.Build(), async (parsed, backEnd) =>
+        {
+            VipsVerb.Print(await backEnd.VipsAsync(), new(parsed.GetRequiredValue(Flags.Output)));
+            return (int)ExitCode.Ok;
+        });
+        Array.ForEach([.. lists, vips, .. GetCommand.OnlyOfPortal()], get.Add);
         return get;
     }
 

@@ -32,7 +32,7 @@ internal sealed class CheckVerbs
     public PartVerb Add()
     {
         const string description = "Add a health check. A group leaves a node that fails it. For a virtual service, it replaces the "
-            + "check of the real servers.";
+            + "check of the real servers. With --interval, it changes a check that exists.";
         var command = new Command("check", description) { _subject, _script, _process, _link, _group, _service, _interval, _name };
         return new(command, (args, draft) =>
         {
@@ -149,10 +149,22 @@ internal sealed class CheckVerbs
         foreach (var entry in OnEachNode(condition, draft.Topology()).Select(Json))
         {
             if (group.All("conditions").FirstOrDefault(other => ChecksTheSame(other, entry)) is { } present)
-                throw Draft.Refusal($"The group {group.Text("name")} has that check already, with the name {present.Text("name")}.");
+            {
+                ChangeInterval(args, group, present);
+                continue;
+            }
+
             entry["name"] = group.All("conditions").FreeName(args.GetValue(_name) ?? condition.Name);
             group.AddCopy("conditions", entry);
         }
+    }
+
+    private void ChangeInterval(ParseResult args, JsonObject group, JsonObject present)
+    {
+        var name = present.Text("name");
+        if (IntervalMs(args) is not { } interval || (args.GetValue(_name) ?? name) != name)
+            throw Draft.Refusal($"The group {group.Text("name")} has that check already, with the name {name}.");
+        present["intervalMs"] = interval;
     }
 
     private static List<NodeCondition> OnEachNode(NodeCondition condition, ClusterTopology topology)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Portal;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
@@ -59,7 +60,7 @@ internal static class AccessCommands
             Description = "Delete it even while it holds VIPs. Its agents continue without the portal.",
         };
         var node = new Argument<string>("node") { Description = "The node." };
-        var token = new Argument<Guid>("id") { Description = "The token's id; \"get tokens\" lists them." };
+        var token = new Argument<string>("token") { Description = "The token's name or id; \"get tokens\" lists them." };
         var enrolment = new Argument<Guid>("id") { Description = "The token's id; \"get enrollment-tokens\" lists them." };
         var user = new Argument<string>("name") { Description = "The user." };
         return new Command("delete", "Delete a cluster or a user, or revoke an agent or a token.")
@@ -69,8 +70,8 @@ internal static class AccessCommands
             Session.Run(new Command("agent", "Revoke a node's agent. The node keeps the heartbeat keys.") { node }, RevokeAgentAsync),
             Session.Run(new Command("user", "Delete a user, and end their sessions and sign-in links.") { user }, session =>
                 DeleteAsync(session, UserCommands.PathOf(session.Args.GetRequiredValue(user)), query: "")),
-            Session.Run(new Command("token", "Revoke an API token.") { token }, session =>
-                DeleteAsync(session, $"tokens/{session.Args.GetValue(token)}", query: "")),
+            Session.Run(new Command("token", "Revoke an API token.") { token }, async session =>
+                await DeleteAsync(session, $"tokens/{await TokenIdAsync(session, session.Args.GetRequiredValue(token))}", query: "")),
             Session.Run(new Command("enrollment-token", "Revoke an install command. The machines that used it stay.") { enrolment },
                 RevokeEnrolmentAsync),
         };
@@ -99,6 +100,20 @@ internal static class AccessCommands
             Terminal.Note($"When {name} boots again and learns of this, it starts nothing. Under the policies two-node and ping, it starts "
                 + "every group if it reaches neither the portal nor a peer: uninstall its agent before you connect it again.");
         }
+    }
+
+    private static async Task<string> TokenIdAsync(Session session, string nameOrId)
+    {
+        if (Guid.TryParse(nameOrId, out var id))
+            return id.ToString();
+        var tokens = (await session.Portal.GetAsync("tokens")).AsArray();
+        var ids = tokens.Where(token => (string?)token?["name"] == nameOrId).Select(token => $"{token?["id"]}").ToList();
+        return ids switch
+        {
+            [var only] => only,
+            [] => throw new CliException(ExitCode.NotFound, $"There is no token \"{nameOrId}\". \"clusterportal get tokens\" lists them."),
+            _ => throw new CliException(ExitCode.Usage, $"Several tokens have that name. Give one id: {string.Join(", ", ids)}."),
+        };
     }
 
     private static async Task DeleteClusterAsync(Session session, string name, bool force)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.ServerSentEvents;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Errors;
@@ -17,12 +18,14 @@ internal static class EventsCommand
     {
         var (args, events) = (session.Args, await session.ClusterAsync() + "/events");
         var filtered = events + PortalRequest.Query(
-            ("limit", args.GetValue(EventFlags.Limit) ?? EventFlags.UsualLimit), ("node", args.GetValue(EventFlags.Node)),
-            ("kind", args.GetValue(EventFlags.Kind)), ("severity", args.GetValue(EventFlags.Severity)));
+            ("limit", EventFlags.LimitOf(args)), ("node", args.GetValue(EventFlags.Node)),
+            ("kind", args.GetValue(EventFlags.Kind)), ("severity", args.GetValue(EventFlags.Severity)),
+            ("notBefore", args.GetValue(SinceFlag.Option)?.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)));
         if (!args.GetValue(EventFlags.Follow))
         {
             var page = await PageAsync(session, filtered);
             session.Printer.Print(page, () => page.Select(Line));
+            SinceFlag.NoteIfCut(args, page.Count, EventFlags.LimitOf(args));
             return;
         }
 

@@ -22,8 +22,7 @@ internal static class GetCommand
             new("id", "name", "role", "clusters", "expires=expiresAt", "used=lastUsed")),
         OfPortal("enrollment-tokens", "List the enrolment tokens, without their secrets.",
             new("cluster", "node", "kind", "expires=expiresAt", "used-by=usedFor", "machines", "id")),
-        OfPortal("audit", "Show the audit log, newest first.",
-            new("at", "who", "address", "what", "cluster", "result", "detail"), most: 1_000),
+        Audit(),
     ];
 
     public static async Task RunAsync(Session session, string list)
@@ -58,8 +57,34 @@ internal static class GetCommand
         }
     }
 
-    private static Command OfPortal(string name, string description, Listing listing, int? most = null) =>
-        List(new Command(name, description), listing, most, _ => Task.FromResult(name));
+    public static async Task<IEnumerable<ClusterVip>> VipsAsync(Session session)
+    {
+        if (session.NamedCluster is { } named)
+            await session.Portal.GetAsync(Session.PathOf(named)); // an unknown name is an error, and not an empty list
+        var summaries = await session.Portal.GetAsync("clusters");
+        return from summary in summaries.AsArray()
+               let cluster = $"{summary?["cluster"]?["name"]}"
+               where cluster == (session.NamedCluster ?? cluster)
+               from vip in summary?["addresses"]?.AsArray() ?? []
+               select new ClusterVip(cluster, $"{vip?["address"]}", (string?)vip?["node"]);
+    }
+
+    private static Command Audit()
+    {
+        var limitOption = GetVerb.Limit(SinceFlag.MostRows);
+        return Session.Run(new Command("audit", "Show the audit log, newest first.") { SinceFlag.Option, limitOption }, async session =>
+        {
+            var limit = SinceFlag.Limit(session.Args, session.Args.GetValue(limitOption), GetVerb.UsualLimit);
+            var since = session.Args.GetValue(SinceFlag.Option) ?? DateTimeOffset.MinValue;
+            var rows = (await session.Portal.GetAsync("audit" + PortalRequest.Query(("limit", limit)))).AsArray();
+            rows.RemoveAll(row => (DateTimeOffset?)row?["at"] < since);
+            session.Printer.Print(rows, () => new Listing("at", "who", "address", "what", "cluster", "result", "detail").Lines(rows));
+            SinceFlag.NoteIfCut(session.Args, rows.Count, limit);
+        });
+    }
+
+    private static Command OfPortal(string name, string description, Listing listing) =>
+        List(new Command(name, description), listing, most: null, _ => Task.FromResult(name));
 
     private static Command OfCluster(string name, string description, Listing listing, int? most = null) =>
         List(new Command(name, description), listing, most, async session => $"{await session.ClusterAsync()}/{name}");

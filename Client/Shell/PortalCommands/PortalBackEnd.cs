@@ -14,6 +14,8 @@ internal sealed class PortalBackEnd(Session session) : IBackEnd
 
     public Task GetAsync(string list) => GetCommand.RunAsync(session, list);
 
+    public Task<IEnumerable<ClusterVip>> VipsAsync() => GetCommand.VipsAsync(session);
+
     public Task ConnectionsAsync() => ConnectionsCommand.RunAsync(session);
 
     public Task PreviewAsync() => WhatIfCommands.PreviewAsync(session);

@@ -5,7 +5,7 @@ namespace ClusterPortal.Client.Shell.Verbs;
 /// <summary>The filters of <c>events</c>.</summary>
 internal static class EventFlags
 {
-    public const int UsualLimit = 20;
+    private const int UsualLimit = 20;
 
     public static readonly Option<bool> Follow = new("--follow", "-f") { Description = "Keep printing new events." };
 
@@ -20,4 +20,6 @@ internal static class EventFlags
     {
         Description = "Only events of at least this severity.",
     }.AcceptOnlyFromAmong("debug", "info", "warning", "error");
+
+    public static int LimitOf(ParseResult parsed) => SinceFlag.Limit(parsed, parsed.GetValue(Limit), UsualLimit);
 }

@@ -12,6 +12,9 @@ internal interface IBackEnd : IEditTarget
 
     Task GetAsync(string list);
 
+    /// <summary>Those of the chosen cluster; if none is chosen, of all that the user may see.</summary>
+    Task<IEnumerable<ClusterVip>> VipsAsync();
+
     Task ConnectionsAsync();
 
     Task PreviewAsync();

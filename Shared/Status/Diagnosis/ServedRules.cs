@@ -9,6 +9,9 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>VIPs and services that have stopped answering their observers, whether or not another rule knows why.</summary>
 internal static class ServedRules
 {
+    /// <summary>It ranks last, so it is a verdict's reason only if nothing else is wrong.</summary>
+    public const string NoPing = "no-ping";
+
     /// <summary>The findings of the other rules, and these, which have them as causes.</summary>
     public static IEnumerable<Finding> After(ClusterView view, IReadOnlyList<Finding> known)
     {
@@ -97,7 +100,7 @@ internal static class ServedRules
     {
         ServedFault.NoRoute when isDown => "no-route",
         ServedFault.NoRoute or ServedFault.Stalls => "stalls",
-        ServedFault.NoPing => StatusCheck.NoPing,
+        ServedFault.NoPing => NoPing,
         ServedFault.ClosedPort => "closed-port",
         _ => null,
     };

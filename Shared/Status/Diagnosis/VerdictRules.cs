@@ -34,7 +34,7 @@ internal static class VerdictRules
         ProblemCode.FewerDirectors, ProblemCode.LastCopy,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
         ProblemCode.NodeUnchecked, CertificateRules.Ending, ProblemCode.NotBalanced,
-        ProblemCode.CannotTakeOver, ProblemCode.FilesDiffer, ProblemCode.Observing, StatusCheck.NoPing,
+        ProblemCode.CannotTakeOver, ProblemCode.FilesDiffer, ProblemCode.Observing, ServedRules.NoPing,
     ];
 
     public static Verdict Of(ClusterView view)
@@ -122,7 +122,7 @@ internal static class VerdictRules
     private static int Rank(ClusterView view, ClusterProblem problem) => Array.IndexOf(Precedence, problem switch
     {
         _ when problem.Data.ContainsKey("warning") => NodeFault,
-        { Code: ProblemCode.PartlyServed } when problem.Data.GetValueOrDefault("reason") == StatusCheck.NoPing => StatusCheck.NoPing,
+        { Code: ProblemCode.PartlyServed } when problem.Data.GetValueOrDefault("reason") == ServedRules.NoPing => ServedRules.NoPing,
         { Code: ProblemCode.CertificateExpired } when problem.Data.ContainsKey("reason") => CertificateRules.Ending,
         { Code: ProblemCode.PartlyServed } when problem.Data.ContainsKey("servers") => StalledServer,
         { Code: ProblemCode.GroupDown } when IsServedByUnheardPeer(view, problem) => ProblemCode.NotBalanced,

@@ -1,0 +1,26 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Views;
+
+namespace ClusterPortal.Client.Shell.Verbs;
+
+/// <summary><c>get vips</c>: which node has which VIP.</summary>
+internal static class VipsVerb
+{
+    private static readonly Listing Listing = new("vip=address", "node", "cluster");
+
+    public static Command Build() =>
+        new("vips", "List the VIPs and their nodes. A portal lists those of all clusters, unless you choose one.");
+
+    public static void Print(IEnumerable<ClusterVip> vips, Printer printer)
+    {
+        var rows = vips.OrderBy(vip => vip.Cluster, StringComparer.Ordinal)
+            .Select(vip => new JsonObject { ["address"] = vip.Address, ["node"] = vip.Node, ["cluster"] = vip.Cluster });
+        var document = new JsonArray([.. rows]);
+        printer.Print(document, () => Listing.Lines(document));
+    }
+}
+
+/// <param name="Node">The one that holds it; null: none is known.</param>
+internal sealed record ClusterVip(string Cluster, string Address, string? Node);
