@@ -60,7 +60,8 @@ public sealed class FormerSecretsTests(PortalFixture portal)
     private async Task CreateAndChangeAsync()
     {
         var sample = Samples.Topology(_name);
-        var service = sample.VirtualServices[0] with { Check = new() { Password = Former } };
+        var check = new HealthCheck { Type = CheckType.Negotiate, Service = "http", Login = "probe", Password = Former };
+        var service = sample.VirtualServices[0] with { Check = check };
         await portal.CreateAsync(sample with { VirtualServices = [service] });
         using var changed = await portal.ChangeAsync(_name, _ => sample);
         changed.EnsureSuccessStatusCode();

@@ -204,8 +204,10 @@ public sealed class RoutineChangeTests : IDisposable
             - name: web
               address: 10.88.0.60
               port: 80
-              check: { type: connect, timeoutMs: 9000, password: { fromFile: secret } }
-              realServers: [{ address: 10.88.0.3 }, { address: 10.88.0.99 }]
+              check: { type: connect, timeoutMs: 9000 }
+              realServers:
+              - { address: 10.88.0.3 }
+              - { address: 10.88.0.99, check: { login: probe, password: { fromFile: secret }, timeoutMs: 9000 } }
             """, "--no-wait --allow stop");
         var validate = $"{string.Join(' ', AgentProgram.Command)} validate -f";
         Assert.Contains("is valid", Pair.Run(1, $"{validate} {Pair.PathOf("edit.yaml")}"));

@@ -121,8 +121,11 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
 
     private static ClusterTopology WithPassword(ClusterTopology topology, string password) => topology with
     {
-        VirtualServices = [.. topology.VirtualServices.Select(s => s with { Check = s.Check with { Login = "li", Password = password } })],
+        VirtualServices = [.. topology.VirtualServices.Select(s => s with { Check = SigningIn(s.Check, password) })],
     };
+
+    private static HealthCheck SigningIn(HealthCheck check, string password) =>
+        check with { Type = CheckType.Negotiate, Service = "http", Login = "li", Password = password };
 
     private async Task RunAsync(int code, string line)
     {

@@ -42,12 +42,12 @@ public sealed class EverydayQuestionTests(PortalFixture portal) : IAsyncLifetime
     [Fact]
     public async Task A_token_is_deleted_by_a_name_that_only_it_has()
     {
-        await _user.OkAsync("create", "token", _name, "--secret-file", "-");
+        await _user.OkAsync("create", "token", _name, "--secret-file", _user.PathOf("token1"));
         await _user.OkAsync("delete", "token", _name);
         await _user.FailsAsync(6, "There is no token", "delete", "token", _name);
 
-        await _user.OkAsync("create", "token", _name, "--secret-file", "-");
-        await _user.OkAsync("create", "token", _name, "--secret-file", "-");
+        await _user.OkAsync("create", "token", _name, "--secret-file", _user.PathOf("token2"));
+        await _user.OkAsync("create", "token", _name, "--secret-file", _user.PathOf("token3"));
         await _user.FailsAsync(2, "Several tokens", "delete", "token", _name);
     }
 

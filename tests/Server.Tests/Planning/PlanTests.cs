@@ -43,7 +43,7 @@ public sealed class PlanTests(PortalFixture portal)
         await using var lb2 = await PlayedAgent.StartAsync(portal, _topology, "lb2", "lb1");
         await portal.UntilAsync(_topology.Name, s => s.Nodes.Count(n => n.Report is not null) == 2);
         var http = _topology.VirtualServices[0];
-        var changed = http with { Scheduler = "nq", SlowStartSeconds = 30 };
+        var changed = http with { Scheduler = "nq", DrainSeconds = 30 };
 
         var warning = Assert.Single(await WarningsAsync(changed));
         Assert.Equal(("/virtualServices/0/scheduler", "warning"), (warning.Pointer, warning.Severity));

@@ -141,6 +141,7 @@ public sealed class SecretOutputTests(PortalFixture portal) : IDisposable
             Type = CheckType.Negotiate,
             Service = "http",
             Request = $"/up?token={s}query&full=1",
+            Login = "probe",
             Password = s + "check",
         };
         var program = new HealthCheck { Type = CheckType.Command, Command = ["/bin/probe", "--password", s + "probe"] };

@@ -38,7 +38,7 @@ public sealed class NewSettingTests
 
     [Theory]
     [InlineData("check: {type: connect, request: /health}", "check/request")]
-    [InlineData("check: {request: PING}", "check/request")]
+    [InlineData("check: {request: PING, port: 6379}", "check/request")]
     [InlineData("check: {command: [/bin/true], receive: ok}", "check/command check/receive")]
     [InlineData("check: {type: negotiate, service: smtp, statuses: '200'}", "check/statuses")]
     [InlineData("scheduler: wlc, slowStartSeconds: 30", "slowStartSeconds")]
