@@ -101,6 +101,7 @@ public sealed class PartEditTests
     {
         var cluster = new EditedCluster(new ManualPage("examples/lvs-dr.yaml").Text);
         await cluster.RunAsync("add service db --port 3306");
+        await cluster.RunAsync("edit --set /virtualServices/http/scheduler=wrr"); // the task on weights begins with that
         await AssertEachEditChangesAsync(cluster, "docs/guides/lvs-tasks.md");
     }
 
