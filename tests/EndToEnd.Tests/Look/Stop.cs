@@ -69,7 +69,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("help", "/help"),
         new("manual", "/manual/concepts"),
         new("search", "/manual/concepts", SearchManualAsync),
-        new("manual-problem", "/manual/troubleshooting#left-over", // as a released portal linked to it
+        new("manual-problem", "/manual/problems#left-over",
             page => Assertions.Expect(page.Locator("#left-over")).ToBeInViewportAsync()),
         new("manual-commands", "/manual/cli"),
         new("manual-images", "/manual/dashboard"),
