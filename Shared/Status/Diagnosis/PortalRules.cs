@@ -95,9 +95,10 @@ internal static class PortalRules
 
     public static bool HasNoAgent(NodeStatus node) => node is { Enrolled: false, Report: null };
 
+    /// <summary>A portal takes no report from such an agent. Those in its history were current at their time.</summary>
     private static string? TooOldVersion(ClusterView view, NodeStatus node)
     {
-        var version = view.ReportOf(node.Name)?.AgentVersion ?? node.RefusedVersion;
+        var version = view.Status.SeenFrom is null ? node.RefusedVersion : view.ReportOf(node.Name)?.AgentVersion;
         return PreviousRelease.IsNewerThan(version) ? version : null;
     }
 

@@ -133,7 +133,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         }
         catch (IOException)
         {
-            // The terminal has closed. Beside an older agent, this process still has to drive the rollout.
+            // The terminal has closed, which must not end a change halfway.
         }
     }
 
