@@ -26,11 +26,8 @@ public sealed partial class AdmissionService(
     /// <summary>A caller who limits the impact is refused after this time without a turn.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(90);
 
-    /// <summary>A caller who allows everything goes on after this time without a turn.</summary>
+    /// <summary>Any other caller goes on after this time without a turn.</summary>
     private static readonly TimeSpan LongestWaitToWarn = TimeSpan.FromSeconds(10);
-
-    /// <summary>The same caller waits no longer than this for the prediction.</summary>
-    private static readonly TimeSpan LongestForWarning = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan LongestRollback = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
@@ -74,11 +71,13 @@ public sealed partial class AdmissionService(
 
     /// <summary>For a request without a plan. It checks its own preconditions, which hold until its turn ends.</summary>
     internal async Task<Answer<T>> InTurnAsync<T>(string cluster, Func<Task<Answer<T>>> act, CancellationToken cancellationToken) =>
-        (await AdmitAsync(cluster, new(), (_, _) => Task.FromResult(Outlook.Harmless), _ => act(), cancellationToken)).Answer;
+        (await AdmitAsync(cluster, new(Allowance.Stop), (_, _) => Task.FromResult(Outlook.Harmless), _ => act(), cancellationToken)).Answer;
 
+    /// <summary>Whoever cancels a rollout asks for the end of all that it has started, so that needs no further consent.</summary>
     public Task<Admitted<ClusterOperation>> CancelAsync(
         Actor actor, string cluster, Guid operation, Consent consent, CancellationToken cancellationToken) =>
-        AdmitAsync(cluster, consent, (there, cancel) => plans.CancelOutlookAsync(there, operation, cancel), async there =>
+        AdmitAsync(cluster, consent with { Allow = consent.Allow ?? Allowance.Stop },
+            (there, cancel) => plans.CancelOutlookAsync(there, operation, cancel), async there =>
         {
             var asked = await runner.CancelAsync(actor, cluster, operation, cancellationToken);
             // The portal that runs a rollout commits its rollback. The next request must be planned from that.
@@ -104,8 +103,11 @@ public sealed partial class AdmissionService(
         var prepared = await topologies.PrepareAsync(edit, cancellationToken);
         if (prepared.Value is not var (cluster, draft))
             return new(new(null, prepared.Error), Outlook.Harmless);
+        if (consent is { Allow: not Allowance.Stop, Accept: null }
+            && await OutdatedExport.RefusalAsync(revisions, cluster.Head, edit, draft, cancellationToken) is { } outdated)
+            return new(new(null, outdated), Outlook.Harmless);
         // The nodes' checks can take seconds, and do not depend on other requests.
-        var review = consent.IsStrict ? await plans.For(cluster).ReviewAsync(draft, cancellationToken) : DraftReview.None;
+        var review = consent.AllowsAll ? DraftReview.None : await plans.For(cluster).ReviewAsync(draft, cancellationToken);
         return await AdmitAsync(edit.Cluster, consent,
             (there, cancel) => there.Head.ETag == edit.ETag
                 ? plans.For(there).OutlookAsync(draft, review, cancel)
@@ -134,7 +136,7 @@ public sealed partial class AdmissionService(
             await CatchUpAsync(cluster, cancellationToken);
         var outlook = consent.IsStrict
             ? await predict(cluster, cancellationToken)
-            : await TryAsync(cancel => predict(cluster, cancel), cancellationToken);
+            : await TryAsync(cancel => predict(cluster, cancel), Consent.LongestPrediction(!consent.AllowsAll), cancellationToken);
         return new(outlook is not null && consent.Refusal(outlook) is { } refusal ? new(default, refusal) : await act(cluster), outlook);
     }
 
@@ -154,9 +156,9 @@ public sealed partial class AdmissionService(
     }
 
     /// <summary>A prediction that fails or takes long must not keep an operator from acting. Null: it gave no result.</summary>
-    private async Task<Outlook?> TryAsync(Func<CancellationToken, Task<Outlook>> predict, CancellationToken aborted)
+    private async Task<Outlook?> TryAsync(Func<CancellationToken, Task<Outlook>> predict, TimeSpan longest, CancellationToken aborted)
     {
-        using var limit = new CancellationTokenSource(LongestForWarning, time);
+        using var limit = new CancellationTokenSource(longest, time);
         var cancel = limit.Token;
         try
         {
@@ -169,6 +171,6 @@ public sealed partial class AdmissionService(
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "The impact of a request could not be predicted in time, so its response carries no warning")]
+    [LoggerMessage(LogLevel.Warning, "The impact of a request could not be predicted in time, so it goes on unchecked")]
     private static partial void NotPredicted(ILogger log, Exception? e);
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
@@ -61,13 +62,13 @@ public static class PartsApi
             .WithMetadata(new WantsIfMatch(OrNew: true), new TakesReason());
         parts.MapPatch("/{name}",
             (string cluster, string name, HttpContext http, [AsParameters] PartChange how) =>
-                ChangeAsync(cluster, http, how, (document, body) =>
+                ChangeAsync(cluster, at(name, http.Request.RouteValues), http, how, (document, body) =>
                     document.Merge(at(name, http.Request.RouteValues), body!) ? null : NotThere(at(name, http.Request.RouteValues))))
             .WithMetadata(new BodyExample(example.Patch))
             .WithSummary($"Change fields of a {what}").WithDescription("JSON merge patch (RFC 7396).")
             .RequireAuthorization(Roles.Admin).Accepts<T>("application/merge-patch+json", "application/json").Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
         parts.MapDelete("/{name}", (string cluster, string name, HttpContext http, [AsParameters] PartChange how, bool force = false) =>
-                ChangeAsync(cluster, http, how, (document, _) =>
+                ChangeAsync(cluster, at(name, http.Request.RouteValues), http, how, (document, _) =>
                     Remove(document, at(name, http.Request.RouteValues),
                         force || how.DryRun ? null : how.Live.Find(cluster)?.Snapshots.Now)))
             .WithSummary($"Remove a {what}").WithDescription("Refused while it holds VIPs, unless force=true. The error says what would happen to them.").RequireAuthorization(Roles.Admin).Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
@@ -97,7 +98,7 @@ public static class PartsApi
     private static async Task<IResult> PutAsync(string cluster, HttpContext http, PartChange how, PartAddress address)
     {
         if (http.IfMatchOrNew() is not { Value: null, Error: null })
-            return await ChangeAsync(cluster, http, how, (document, body) => Put(document, address, body!));
+            return await ChangeAsync(cluster, address, http, how, (document, body) => Put(document, address, body!));
         var part = await BodyAsync(http);
         if (part.Error is { } unreadable)
             return Problems.Of(unreadable);
@@ -116,7 +117,7 @@ public static class PartsApi
     }
 
     private static async Task<IResult> ChangeAsync(
-        string cluster, HttpContext http, PartChange how, Func<DocumentParts, JsonObject?, PortalError?> change)
+        string cluster, PartAddress part, HttpContext http, PartChange how, Func<DocumentParts, JsonObject?, PortalError?> change)
     {
         if (how.Live.Find(cluster) is not { } there)
             return Problems.NoCluster(cluster);
@@ -128,11 +129,12 @@ public static class PartsApi
         var body = await BodyAsync(http);
         if (body.Error is { } unreadable)
             return Problems.Of(unreadable);
-        return await ChangeAsync(head, etag.Value!, http, how, document => change(document, body.Value));
+        return await ChangeAsync(head, etag.Value!, http, how, document => change(document, body.Value), StopNamedBy(part, body.Value));
     }
 
     private static async Task<IResult> ChangeAsync(
-        ClusterHead head, string etag, HttpContext http, PartChange how, Func<DocumentParts, PortalError?> change)
+        ClusterHead head, string etag, HttpContext http, PartChange how, Func<DocumentParts, PortalError?> change,
+        NamedStop? namedStop = null)
     {
         var cluster = head.Name;
         var document = new DocumentParts(head.Topology);
@@ -149,8 +151,17 @@ public static class PartsApi
         if (how.DryRun)
             return TopologyApi.Planned(await how.Plans.PlanAsync(cluster, meant, askNodes: true, http.RequestAborted));
         var edit = new TopologyEdit(http.Actor(), cluster, meant, etag, http.Why());
-        return await TopologyApi.ChangeAsync(http, how.Admission, edit, new(how.Allow, how.Accept), isStaged: false);
+        var consent = new Consent(how.Allow, how.Accept) { NamedStop = namedStop };
+        return await TopologyApi.ChangeAsync(http, how.Admission, edit, consent, isStaged: false);
     }
+
+    /// <param name="body">Null: the part is deleted.</param>
+    private static NamedStop? StopNamedBy(PartAddress part, JsonObject? body) => part.List switch
+    {
+        "groups" when body is null || body["disabled"]?.GetValueKind() == JsonValueKind.True => new(ImpactKind.Group, part.Name),
+        "virtualServices" when body is null => new(ImpactKind.Service, part.Name),
+        _ => null,
+    };
 
     private static async Task<Answer<JsonObject?>> BodyAsync(HttpContext http)
     {

@@ -65,7 +65,10 @@ public static class TopologyApi
             return Problems.Of(missing);
         // Another replica may have saved the revision that the ETag names, and the work to keep is in that one.
         var there = await loader.FindAsync(cluster, etag.Value!, http.RequestAborted);
-        var edit = new TopologyEdit(http.Actor(), cluster, Meant(file, keep, there), etag.Value!, http.Why());
+        var edit = new TopologyEdit(http.Actor(), cluster, Meant(file, keep, there), etag.Value!, http.Why())
+        {
+            EditedExport = file.IsUnchangedExport ? null : file.Stamp,
+        };
         return await ChangeAsync(http, admission, edit, new(allow, accept), trial);
     }
 

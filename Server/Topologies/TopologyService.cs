@@ -28,6 +28,9 @@ public sealed record TopologyEdit(Actor By, string Cluster, ClusterTopology Topo
 
     /// <value>The topology replaces the stored one as a whole, so it is checked like that of a new cluster.</value>
     public bool IsImported { get; init; }
+
+    /// <value>The stamp of the export that the document began as, if somebody has edited it since.</value>
+    public ExportStamp? EditedExport { get; init; }
 }
 
 internal sealed record PreparedEdit(LiveCluster Cluster, ClusterTopology Topology)

@@ -6,8 +6,6 @@ public static class ActionDefaults
     /// <summary>How long out-of-service silences a node that is not returned.</summary>
     public const int SilenceMinutes = 120;
 
-    /// <summary>
-    /// The <see cref="Allowance"/> of an action; null: everything. Whoever takes a node out of service means to keep the service up.
-    /// </summary>
-    public static string? AllowanceOf(string kind) => kind == OperationKind.OutOfService ? Allowance.Interruption : null;
+    /// <summary>The <see cref="Allowance"/> of an action; null: the usual default. Fencing is its own consent.</summary>
+    public static string? AllowanceOf(string kind) => kind == OperationKind.Fence ? Allowance.Stop : null;
 }

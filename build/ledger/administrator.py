@@ -81,7 +81,7 @@ class Administrator:
 
     def restart(self, node: str) -> None:
         with self.servers.may_stop(node):
-            self.run(node, "clusterportal-agent standby --no-wait --yes")
+            self.run(node, "clusterportal-agent standby --no-wait --allow stop")
             self.within(60, lambda: node not in self.servers.running)
         self.insist(node, "clusterportal-agent online --no-wait")
 

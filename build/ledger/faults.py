@@ -88,7 +88,7 @@ def site_shutdown(admin: Administrator, _: str) -> Iterator[bool]:
 @contextlib.contextmanager
 def move(admin: Administrator, node: str) -> Iterator[bool]:
     with admin.servers.may_stop(*NODES, only_primaries=True), admin.correcting([node], "clusterportal-agent release database"):
-        yield admin.run(node, f"clusterportal-agent move --no-wait database {node} --yes").returncode == 0
+        yield admin.run(node, f"clusterportal-agent move --no-wait database {node} --allow stop").returncode == 0
 
 
 def dropping(table: str, *matches: str):
@@ -114,7 +114,7 @@ def network_pause(admin: Administrator, _: str) -> Iterator[bool]:
 
 crash = stopping(lasting("kill -KILL $(head -n 1 {pid_file})"))
 hang = stopping(lasting("server=$(head -n 1 {pid_file}); kill -STOP $server $(cat /proc/$server/task/$server/children)"))
-standby = stopping(lasting("clusterportal-agent standby --no-wait --yes", "clusterportal-agent online"))
+standby = stopping(lasting("clusterportal-agent standby --no-wait --allow stop", "clusterportal-agent online"))
 blocked_replication = dropping("replication", "ip saddr 192.0.2.0/24 ip daddr 192.0.2.0/24 tcp sport {port}")
 full_disk = stopping(lasting("fallocate -l $(($(df -B1 --output=avail / | tail -n 1) - 1000000)) /filler && ! cat /dev/zero >>/filler",
                              "rm -f /filler"))

@@ -89,7 +89,7 @@ def only_a_stale_standby_is_left(admin: Administrator, primary: str, first: str,
 
 def last_standby_leaves(admin: Administrator, primary: str, first: str, second: str) -> None:
     with shutdown(admin, first):
-        if "Writes to db stop" not in (said := admin.must(second, "clusterportal-agent standby")):
+        if "Writes to db stop" not in (said := admin.must(second, "clusterportal-agent standby --allow stop")):
             raise Failure(f"standby does not warn: {said}")
         admin.sees(r"critical.*\[cannot-commit\]")
         admin.sees(r"192.0.2.100 not-served")
@@ -121,8 +121,8 @@ def stale_copy_is_accepted(admin: Administrator, primary: str, first: str, secon
     admin.await_writes()
     with standby(admin, first):
         admin.await_writes(100)
-        admin.must(second, "clusterportal-agent standby")
-        admin.must(primary, "clusterportal-agent standby --no-wait")
+        admin.must(second, "clusterportal-agent standby --allow stop")
+        admin.must(primary, "clusterportal-agent standby --no-wait --allow stop")
         admin.sees(f"db on {primary}: stopped")
     admin.sees("no-current-copy")
     admin.given_up.update(number for number, _ in admin.client.acknowledged[kept:])

@@ -97,7 +97,7 @@ LVS = Site(["lb1", "lb2"], LVS_REQUEST, failover_seconds=35, settling_seconds=15
 SETTINGS = "/etc/postgresql/15/main"
 OWN_SETTINGS = f"{SETTINGS}/conf.d/neglect.conf"
 RELOAD = "pkill -HUP -F /var/lib/postgresql/15/main/postmaster.pid || true"
-RESTART_COPY = "clusterportal-agent standby --yes; clusterportal-agent online"
+RESTART_COPY = "clusterportal-agent standby --allow stop; clusterportal-agent online"
 # A commit needs one standby, so the next one restarts only when this one replicates again.
 AWAIT_COPY = "timeout 120 sh -c 'until clusterportal-agent status | grep -q \"db on $(hostname): .*replicating\"; do sleep 1; done'"
 PSQL = f"PGCONNECT_TIMEOUT=2 timeout 5 /usr/lib/postgresql/15/bin/psql -h {VIP} -U shop"

@@ -159,7 +159,7 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
     {
         using var admin = Admin();
         using var read = await admin.GetAsync($"/api/v1/clusters/{cluster}/topology");
-        using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{cluster}/topology");
+        using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{cluster}/topology?allow=stop");
         request.Content = Json(change(CanonicalJson.Read(await read.Content.ReadAsStringAsync())));
         request.Headers.IfMatch.Add(read.Headers.ETag!);
         return await admin.SendAsync(request);
@@ -177,7 +177,7 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
     public async Task<ClusterOperation> ActAsync(string cluster, string kind, object body)
     {
         using var admin = Admin();
-        using var answer = await admin.PostAsJsonAsync($"/api/v1/clusters/{cluster}/actions/{kind}", body);
+        using var answer = await admin.PostAsJsonAsync($"/api/v1/clusters/{cluster}/actions/{kind}?allow=stop", body);
         Assert.True(answer.StatusCode == System.Net.HttpStatusCode.Accepted, await answer.Content.ReadAsStringAsync());
         return (await answer.Content.ReadFromJsonAsync<ClusterOperation>())!;
     }

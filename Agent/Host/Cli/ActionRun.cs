@@ -18,11 +18,8 @@ namespace ClusterPortal.Agent.Host.Cli;
 /// <summary>One action from a node: planned as the portal would, approved, sent to the agents and followed to its end.</summary>
 internal sealed class ActionRun(ParseResult parsed, TimeProvider time, CancellationToken cancel)
 {
-    /// <summary>A plan that could only warn must not hold an operator up for longer.</summary>
-    private static readonly TimeSpan LongestForWarning = TimeSpan.FromSeconds(5);
-
     private readonly string _state = parsed.GetRequiredValue(Flags.StateDirectory);
-    private readonly Approval _approval = Approval.Of(parsed, time, cancel);
+    private readonly Approval _approval = Approval.Of(parsed, cancel);
 
     /// <value>What the action has turned out to concern, such as this node.</value>
     public string? Subject { get; private set; }
@@ -38,6 +35,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     private bool Waits => !parsed.GetValue(Flags.NoWait) && !IsDryRun;
 
     private bool NeedsPlan => IsDryRun || _approval.IsStrict;
+
+    private TimeSpan LongestPrediction => Consent.LongestPrediction(mayRefuse: !_approval.AllowsAll);
 
     private Members Members => Members.ThroughAgent(_state);
 
@@ -127,7 +126,7 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     /// <summary>Null: there is none, and the command needs none.</summary>
     private async Task<TopologyPlan?> PlanAsync(OperationRequest request, ClusterStatus status)
     {
-        using var limit = new CancellationTokenSource(NeedsPlan ? Timeout.InfiniteTimeSpan : LongestForWarning, time);
+        using var limit = new CancellationTokenSource(NeedsPlan ? Timeout.InfiniteTimeSpan : LongestPrediction, time);
         try
         {
             var planner = new RequestPlanner(new MemberAccess(status, status.Topology, new MemberChannel(Members, status)));
@@ -188,11 +187,12 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     /// <summary>One revision for each step of the action. A command that does not wait makes all steps in one.</summary>
     private async Task<long> CommitAsync(OperationRequest request, ActionPlan step, bool hasShownPlan)
     {
-        var session = new ChangeSession(parsed, time, cancel) { HasShownPlan = hasShownPlan };
+        var session = new ChangeSession(parsed, time, cancel) { HasShownPlan = hasShownPlan, Approval = _approval };
         var change = Waits ? step.Change! : step.WholeChange!;
         var applied = await session.ApplyAsync(change(session.Topology), action: request);
         Plan = applied.Plan;
-        _approval.Enforce(applied.Plan);
+        if (IsDryRun)
+            _approval.Check(applied.Plan);
         return applied.Revision.Number;
     }
 

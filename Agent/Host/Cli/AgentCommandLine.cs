@@ -42,7 +42,7 @@ public static class AgentCommandLine
     private static Command[] Commands(TimeProvider time) =>
     [
         RunCommand.Build(time),
-        new SetupCommands().Init(time),
+        new SetupCommands().Init(),
         new SetupCommands().Join(),
         EnrollCommand.Build(),
         AdoptCommand.Build(time),

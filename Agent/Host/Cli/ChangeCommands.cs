@@ -45,18 +45,14 @@ internal static class ChangeCommands
         var draft = DraftOf(session);
         edit(draft);
         var json = draft.Document.ToJsonString();
-        return session.ApplyAsync(OmittedFields.Fill(TopologyInput.ReadEdited(json), json, session.Topology));
+        return session.ApplyAsync(OmittedFields.Fill(TopologyInput.ReadEdited(json), json, session.Topology), namedStop: draft.NamedStop);
     }
 
     public static async Task RollbackAsync(ChangeSession session)
     {
         var number = session.Args.GetValue(ChangeVerbs.RollbackRevision);
         var previous = session.History.Previous();
-        var target = number is { } named
-            ? HistoryCommands.Find(session.State, named) ?? session.History.Ancestor(named)
-                ?? throw HistoryCommands.Missing(session.State, named)
-            : previous ?? throw new AgentException("No member that answers has the previous revision. Name another, or use apply.");
-        await WarnOfHarmAsync(session, number);
+        var target = number is { } named ? await NamedTargetAsync(session, named) : DefaultTarget(session);
         var meant = RollbackTarget.Of(target, session.Topology, previous ?? target);
         foreach (var warning in RollbackTarget.WorkWarnings(target, meant, session.Topology))
             Terminal.Note($"warning: {warning.Message}");
@@ -65,13 +61,26 @@ internal static class ChangeCommands
             session.Bases.ForgetApplied();
     }
 
-    private static async Task WarnOfHarmAsync(ChangeSession session, long? named)
+    private static ClusterTopology DefaultTarget(ChangeSession session)
     {
-        foreach (var warning in session.History.RollbackWarnings(named))
+        var target = session.History.LastHarmless()
+            ?? throw new AgentException("No member that answers has the previous revision. Name another, or use apply.");
+        if (target.Hash != session.PreviousHash)
+            Terminal.Note(ChangeVerbs.SkipNote(target.Number));
+        return CanonicalJson.ReadStored(target.Document);
+    }
+
+    private static async Task<ClusterTopology> NamedTargetAsync(ChangeSession session, long number)
+    {
+        var target = HistoryCommands.Find(session.State, number) ?? session.History.Ancestor(number)
+            ?? throw HistoryCommands.Missing(session.State, number);
+        foreach (var warning in session.History.RollbackWarnings(number))
         {
             Terminal.Note($"warning: {warning}");
             if (!session.IsDryRun)
-                await session.Approval.PauseAsync();
+                await session.Approval.AskAsync();
         }
+
+        return target;
     }
 }

@@ -26,6 +26,7 @@ internal sealed class ChangeSession
         (Args, State, _time, _cancel) = (parsed, StateDirectory.Open(parsed.GetRequiredValue(Flags.StateDirectory)), time, cancel);
         if (parsed.GetValue(Flags.Trial) && parsed.GetValue(Flags.NoWait))
             throw new AgentException("On a node, --no-wait keeps a change whatever happens. Leave out it or --trial.", ExitCodes.Usage);
+        Approval = Approval.Of(parsed, cancel);
         (_held, _members) = (JoinSecret.Of(State), Members.ThroughAgent(State.Path));
         if (State.ReadIdentity() is { Node: var self } && Topology.Nodes.All(node => node.Name != self))
             throw new AgentException($"{self} has been removed from the cluster. Run this on {Topology.Nodes[0].Name}.");
@@ -40,9 +41,11 @@ internal sealed class ChangeSession
 
     public ClusterTopology Topology => _held.Topology;
 
+    public string PreviousHash => _held.Revision.PreviousHash;
+
     public bool IsDryRun => Verb == "plan" || Args.GetValue(Flags.DryRun);
 
-    public Approval Approval => Approval.Of(Args, _time, _cancel);
+    public Approval Approval { get; init; }
 
     public MemberHistory History => new(State, _held, _members);
 
@@ -53,11 +56,11 @@ internal sealed class ChangeSession
     public static FileBases BasesOf(StateDirectory state, RevisionEnvelope held) => new(state.Standalone.AppliedFiles, $"{held.ClusterId}");
 
     public async Task<(ShownPlan Plan, RevisionEnvelope Revision)> ApplyAsync(
-        ClusterTopology draft, OperationRequest? action = null, TopologyFile? file = null)
+        ClusterTopology draft, OperationRequest? action = null, TopologyFile? file = null, NamedStop? namedStop = null)
     {
         var printer = new Printer(Args.GetValue(Flags.Output) ?? "table");
         var output = printer.IsTable ? Console.Out : Console.Error;
-        using var rollout = new RolloutFollower(State, Args.GetValue(Flags.Timeout), Approval.IsStrict, _time)
+        var rollout = new RolloutFollower(State, Args.GetValue(Flags.Timeout), Approval.IsStrict, _time)
         {
             IsStepOfAction = action is not null,
         };
@@ -70,8 +73,9 @@ internal sealed class ChangeSession
             IsDryRun = IsDryRun,
             ShowsAllWarnings = Args.GetValue(Flags.AllWarnings),
             Source = file,
-            MayStop = Verb == "stop",
+            NamedStop = namedStop,
             Action = action,
+            IsFinal = Verb == "rollback" && !Args.GetValue(Flags.Trial),
             Objections = planned => History.Objections(file, Bases, planned, Approval.IsStrict),
             Rollout = Args.GetValue(Flags.NoWait) ? null : rollout,
         }.ApplyAsync(draft, _cancel);

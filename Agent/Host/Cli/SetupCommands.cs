@@ -23,7 +23,7 @@ internal sealed class SetupCommands
     private readonly Option<string?> _node = new("--node") { Description = "This node's name. Default: by its address or host name." };
     private readonly Option<bool> _replace = new("--replace") { Description = "Leave the cluster that this node belongs to." };
 
-    public Command Init(TimeProvider time)
+    public Command Init()
     {
         var options = new InitOptions();
         var command = new Command("init", "Create a cluster that needs no portal, and start its first node here.");
@@ -35,7 +35,7 @@ internal sealed class SetupCommands
             var topology = options.Read(parsed, parsed.GetValue(_node) ?? Environment.MachineName);
             var node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
             if (!options.Imports(parsed))
-                await FirstTrial.RunAsync(topology, node, Approval.Of(parsed, time, cancel), Console.Out);
+                await FirstTrial.RunAsync(topology, node, Approval.Of(parsed, cancel), Console.Out);
             WarnOfSplitBrain(topology);
             Start(state, JoinSecret.ForNew(topology), node);
             FirstAnswer.Await(state.Path, Console.Out);

@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;
@@ -17,12 +18,12 @@ internal sealed class TakeOverCommands(ParseResult parsed, TimeProvider time)
     /// <param name="isCheck">Only show what runs where, and what is in the way.</param>
     public Task<int> TakeOverAsync(bool isCheck) => RunAsync(async (all, state) =>
     {
-        var approval = Approval.Of(parsed, time, CancellationToken.None);
+        var approval = Approval.Of(parsed, CancellationToken.None);
         var terms = new TakeOverTerms
         {
             IsStrict = approval.IsStrict,
             Earlier = [.. state.Standalone.Earlier().Reverse().Select(revision => CanonicalJson.ReadStored(revision.Document))],
-            Warned = () => PauseAsync(approval),
+            Warned = () => AskAsync(approval),
         };
         await (isCheck ? all.CheckAsync(terms) : all.TakeOverAsync(terms));
         return !isCheck ? "The agents are in charge. hand-back undoes that."
@@ -37,11 +38,15 @@ internal sealed class TakeOverCommands(ParseResult parsed, TimeProvider time)
         return "The previous software is in charge again.";
     });
 
-    private static async Task PauseAsync(Approval approval)
+    /// <summary>Ctrl-C is ignored during a take-over, except as the answer to this question.</summary>
+    private static async Task AskAsync(Approval approval)
     {
-        var pressed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => pressed.TrySetResult());
-        if (await Task.WhenAny(pressed.Task, approval.PauseAsync()) == pressed.Task)
+        if (!approval.Asks)
+            return;
+        var pressed = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => pressed.TrySetResult(false));
+        var answer = await Task.WhenAny(pressed.Task, Terminal.ConfirmAsync("Continue?", CancellationToken.None));
+        if (!await answer)
             throw new AgentException("Cancelled. The previous software is still in charge.");
     }
 

@@ -7,7 +7,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Operations.Planning;
 
-/// <summary>What a caller has agreed to. Without either member, that is everything.</summary>
+/// <summary>What a caller has agreed to. Without either member, that is the default of <see cref="Allowance"/>.</summary>
 /// <param name="Allow">An <see cref="Allowance"/>.</param>
 /// <param name="Accept">The <see cref="TopologyPlan.Consent"/> of the plan that the caller has seen.</param>
 public sealed record Consent(string? Allow = null, string? Accept = null)
@@ -18,14 +18,24 @@ public sealed record Consent(string? Allow = null, string? Accept = null)
     /// <summary>A downtime is worse than the one shown if it exceeds twice that by this much.</summary>
     private const double DowntimeMarginMs = 5_000;
 
-    /// <value>The call may be refused, so it needs a whole prediction.</value>
+    /// <value>What the request itself asks to stop, if anything.</value>
+    public NamedStop? NamedStop { get; init; }
+
+    /// <value>No prediction can refuse the call.</value>
+    public bool AllowsAll => Allow == Allowance.Stop && Accept is null;
+
+    /// <value>An unknown result refuses the call too, so it needs a whole prediction.</value>
     public bool IsStrict => LimitsEffects || Accept is not null;
 
-    public bool LimitsEffects => Allow is Allowance.None or Allowance.Interruption;
+    public bool LimitsEffects => Allowance.IsLimit(Allow);
 
     /// <value>Null: it is valid.</value>
     public PortalError? Mistake => Allow is null or Allowance.Stop || LimitsEffects ? null
         : Invalid($"allow must be none, interruption or stop.");
+
+    /// <summary>Unless the caller is strict, a request goes on without its prediction after this time. It may be an emergency.</summary>
+    /// <param name="mayRefuse">False: the prediction could only warn.</param>
+    public static TimeSpan LongestPrediction(bool mayRefuse) => TimeSpan.FromSeconds(mayRefuse ? 30 : 5);
 
     /// <summary>A short hash for each impact and caveat, followed by the downtime in seconds where that is known.</summary>
     public static string To(Outlook outlook)
@@ -42,8 +52,15 @@ public sealed record Consent(string? Allow = null, string? Accept = null)
     public PortalError? Refusal(Outlook outlook)
     {
         if (LimitsEffects
-            && Allowance.Exceeding(Allow!, outlook.Impacts).Select(i => i.Message).Concat(outlook.Caveats).ToList() is [_, ..] forbidden)
+            && Allowance.Exceeding(Allow, outlook.Impacts).Select(i => i.Message).Concat(outlook.Caveats).ToList() is [_, ..] forbidden)
             return PortalError.Of(Codes.ImpactNotAllowed, $"Nothing was changed, because allow={Allow} forbids this: {First(forbidden)}");
+        if (Allow is null && Accept is null && Allowance.Exceeding(allowed: null, outlook.Impacts, NamedStop) is [_, ..] stops)
+        {
+            var outage = First([.. stops.Select(impact => impact.Message)]);
+            return PortalError.Of(Codes.ImpactNotAllowed,
+                $"Nothing was changed, because this could cause an outage: {outage} To accept that, give allow=stop.");
+        }
+
         return Unseen(outlook) is [_, ..] unseen
             ? PortalError.Of(Codes.ImpactNotAllowed, $"Nothing was changed, because the accepted plan did not show this: {First(unseen)}")
             : null;

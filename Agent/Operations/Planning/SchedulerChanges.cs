@@ -6,7 +6,7 @@ namespace ClusterPortal.Agent.Operations.Planning;
 
 /// <summary>
 /// The kernel unbinds a service's old scheduler, waits for all processors, and only then binds the new one (ip_vs_edit_service).
-/// That gap is a warning and not an impact, because scripts rely on changing a scheduler under "--allow none".
+/// That gap is a warning and not an impact, because it breaks no open connection.
 /// </summary>
 internal static class SchedulerChanges
 {

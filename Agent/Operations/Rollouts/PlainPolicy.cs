@@ -94,7 +94,7 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
     {
         var changed = start.Changed is null ? view.Status.Topology : CanonicalJson.ReadStored(start.Changed);
         var previous = _before.Status.Topology;
-        if (VoterSet.Differs(previous, changed) || previous.Nodes.Count != changed.Nodes.Count)
+        if (start.IsFinal || VoterSet.Differs(previous, changed) || previous.Nodes.Count != changed.Nodes.Count)
             return new RolloutStep.Keep(RolloutPhase.Irreversible);
         return new RolloutStep.RollBack(Sentence.Reported(reasons.FirstOrDefault()));
     }

@@ -30,9 +30,6 @@ internal sealed class Rollout(IRolloutPolicy policy, IRolloutHost host, RolloutP
 
     private bool HasWaitedTooLong => _inPhase > ReturnTimeout;
 
-    /// <summary>Ends the watch, and leaves the change in force. An undo that has begun goes on.</summary>
-    public Task KeepAsync() => Progress.IsUndecided ? EnterAsync(RolloutPhase.Kept) : Task.CompletedTask;
-
     /// <summary>Undoes the change although no harm is known.</summary>
     public Task CancelAsync()
     {

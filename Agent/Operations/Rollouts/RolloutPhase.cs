@@ -21,7 +21,7 @@ internal enum RolloutPhase
     /// <summary>A member has stayed silent, or another change has followed.</summary>
     Unconfirmed,
 
-    /// <summary>The operator has ended the watch.</summary>
+    /// <summary>The operator has ended the watch. Only a member with 0.7.0 reports this.</summary>
     Kept,
 
     /// <summary>Service is lost, and the change stays because it alters the members.</summary>

@@ -62,8 +62,7 @@ internal sealed class CommandLine(string program, INodeProgram node)
     public int Report(CliException failure)
     {
         Array.ForEach([$"{program}: {failure.Message}", .. failure.Details], Terminal.Note);
-        var isRefusal = failure.Code == ExitCode.Conflict;
-        return (int)(isRefusal && IsAgent ? ExitCode.Failed : failure.Code); // the agent's refusals have always ended with 1
+        return (int)failure.Code;
     }
 
     private static IEnumerable<Command> OnlyOfPortal() =>

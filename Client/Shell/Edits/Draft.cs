@@ -19,6 +19,9 @@ internal sealed class Draft(JsonObject document)
     /// <value>What the user has to do when the change is in force.</value>
     public List<string> NextSteps { get; } = [];
 
+    /// <value>What the command asks to stop, if anything.</value>
+    public NamedStop? NamedStop { get; set; }
+
     public string Program => HasPortal ? "clusterportal" : "clusterportal-agent";
 
     public static Draft Of(ClusterTopology topology) => new(JsonNode.Parse(CanonicalJson.Write(topology))!.AsObject());

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
@@ -46,11 +47,13 @@ internal sealed class ServiceVerbs
     public static PartVerb Remove()
     {
         var subject = PartVerb.Subject("service", "Its name, PORT, VIP:PORT or systemd unit.");
-        var command = new Command("service", "Remove a virtual service or a unit. That stops it, so give --allow stop.") { subject };
+        var command = new Command("service", "Remove a virtual service or a unit. That stops it.") { subject };
         return new(command, (args, draft) =>
         {
             var service = Meant(draft, args.GetRequiredValue(subject));
-            if (service["unit"] is not null)
+            var isUnit = service["unit"] is not null;
+            draft.NamedStop = new(isUnit ? ImpactKind.Resource : ImpactKind.Service, service.Text("name"));
+            if (isUnit)
             {
                 VipVerbs.RemoveResource(service);
                 return;

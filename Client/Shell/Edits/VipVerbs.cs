@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Editing;
 using ClusterPortal.Shared.Topology;
 
@@ -32,7 +33,7 @@ internal static class VipVerbs
     public static PartVerb Remove()
     {
         var subject = PartVerb.Subject("vip", "Its address or name.");
-        var command = new Command("vip", "Remove a virtual IP address. Its clients lose service, so give --allow stop.") { subject };
+        var command = new Command("vip", "Remove a virtual IP address. Its clients lose service.") { subject };
         return new(command, (args, draft) =>
         {
             var given = args.GetRequiredValue(subject);
@@ -41,6 +42,7 @@ internal static class VipVerbs
             var services = draft.Document.All("virtualServices").Where(service => HasAddress(service, vip.Text("address"))).ToList();
             if (services.Count > 0)
                 throw Draft.Refusal($"First remove the virtual services on this VIP: {Draft.Names(services)}.");
+            draft.NamedStop = new(ImpactKind.Vip, vip.Text("address"));
             RemoveResource(vip);
         });
     }

@@ -10,41 +10,44 @@ internal static class StaleFile
     public const string TooOld = "The file is based on none of the recent revisions. It may undo later changes; export again.";
 
     private const int MostShown = 20;
+    private const string Advice = "To keep them, export the topology again and repeat your edit.";
 
-    /// <summary>An unchanged export is meant to undo the later changes, so <c>--allow</c> only warns of them.</summary>
-    /// <param name="exported">The content that the file had when it was exported.</param>
-    public static IReadOnlyList<string> UnlessRestore(IReadOnlyList<string> objections, TopologyFile file, ExportStamp exported)
+    /// <summary>
+    /// Returns the objections that need consent, and prints the others as a warning. An unchanged export is meant to undo the later
+    /// changes. So is a file that is no export, and a basis that is too old proves nothing: only a limit by --allow refuses those two.
+    /// </summary>
+    /// <param name="exported">The content that the file had when it was exported; null: it is no export.</param>
+    public static IReadOnlyList<string> NeedingConsent(
+        IReadOnlyList<string> objections, TopologyFile file, ExportStamp? exported, bool isStrict)
     {
-        var written = CanonicalJson.Parse(ResolvedTopology.WithPlaceholders(file).Json).Topology;
-        if (written is null || ExportStamp.OfContent(CanonicalJson.WriteIndented(written)) != exported)
+        var isRestore = exported is not null && ContentOf(file) == exported;
+        var isEditedExport = exported is not null && objections is not [TooOld];
+        if (!isRestore && (isEditedExport || isStrict))
             return objections;
-        Terminal.Note("warning: The file is an unchanged export of an earlier revision. Applying it undoes later edits.");
+        if (isRestore)
+            Terminal.Note("warning: The file is an unchanged export of an earlier revision. Applying it undoes later edits.");
+        foreach (var (i, line) in objections.Where(line => line != Advice).Index())
+            Terminal.Note(i == 0 && !isRestore ? "warning: " + line : line);
         return [];
     }
 
     /// <param name="revisions">A line for each later revision, if their authors are known.</param>
     /// <returns>Lines for the user; none if the file undoes nothing.</returns>
-    public static IReadOnlyList<string> Objections(long basis, long newest, List<TopologyChange> undone, List<string> revisions) =>
+    public static IReadOnlyList<string> Objections(
+        long basis, long newest, IReadOnlyList<TopologyChange> undone, List<string> revisions) =>
         undone.Count == 0 ? [] :
         [
             $"The file is based on revision {basis}, and the cluster is at {newest}. Applying it would undo these later changes:",
-            .. Some(undone.ConvertAll(Describe)),
+            .. Some([.. undone.Select(Describe)]),
             .. revisions is [] ? [] : Some(revisions).Prepend("The later revisions are:"),
-            "To keep them, export the topology again and repeat your edit.",
+            Advice,
         ];
 
-    /// <param name="byOthers">Only then is a third value for a field an overwrite. Otherwise users edit their own change.</param>
-    public static List<TopologyChange> Undone(List<TopologyChange> since, IReadOnlyList<TopologyChange> planned, bool byOthers)
+    private static ExportStamp? ContentOf(TopologyFile file)
     {
-        var exact = planned.ToLookup(change => change.Pointer, StringComparer.Ordinal);
-        var above = planned.SelectMany(change => Parents(change.Pointer)).ToHashSet(StringComparer.Ordinal);
-        return since.FindAll(theirs => exact[theirs.Pointer].Any(mine => byOthers || mine.After == theirs.Before)
-            || (byOthers && theirs.Change == "added" && above.Contains(theirs.Pointer))
-            || (byOthers && Parents(theirs.Pointer).Any(parent => exact[parent].Any(mine => mine.Change == "removed"))));
+        var written = CanonicalJson.Parse(ResolvedTopology.WithPlaceholders(file).Json).Topology;
+        return written is null ? null : ExportStamp.OfContent(CanonicalJson.WriteIndented(written));
     }
-
-    private static IEnumerable<string> Parents(string pointer) =>
-        Enumerable.Range(1, Math.Max(0, pointer.Length - 1)).Where(i => pointer[i] == '/').Select(i => pointer[..i]);
 
     private static string Describe(TopologyChange change) =>
         change.Change == "changed" ? $"changed {change.Pointer}: {change.Before} -> {change.After}" : $"{change.Change} {change.Pointer}";

@@ -23,7 +23,7 @@ internal static class ActionForecast
         request["kind"] = kind;
         return RunAsync(session, () => PlanAsync(session, cluster, "/actions/plan", request),
             query => new(HttpMethod.Post, $"{cluster}/actions/{kind}{query}") { Json = body },
-            shown => session.Approval.ObtainAsync(shown, impact => IsNamed(kind, body, impact), mayAsk: kind != OperationKind.Cleanup));
+            shown => session.Approval.ObtainAsync(shown));
     }
 
     /// <inheritdoc cref="StartAsync"/>
@@ -31,7 +31,7 @@ internal static class ActionForecast
         RunAsync(session, () => PlanAsync(session, cluster, $"/operations/{operation}/cancel/plan", request: null),
             query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), shown =>
             {
-                // It only warns: during a question or a pause, the rollout would go on to the owners.
+                // It is its own consent. During a question, the rollout would go on to the owners.
                 session.Approval.Enforce(shown);
                 Approval.PrintImpacts(shown);
                 return Task.CompletedTask;
@@ -67,18 +67,6 @@ internal static class ActionForecast
         foreach (var line in PlanView.Warnings(plan, session.ShowsAllWarnings))
             Terminal.Note(line);
     }
-
-    private static bool IsNamed(string kind, JsonObject body, Impact impact) => (kind, impact.Effect) switch
-    {
-        (OperationKind.Standby, ImpactEffect.Move) => impact.From == (string?)body["node"],
-        (OperationKind.OutOfService, ImpactEffect.Move or ImpactEffect.NoFailover) => true,
-        (OperationKind.InService, ImpactEffect.Move) => impact.To == (string?)body["node"],
-        (OperationKind.Fence, ImpactEffect.Move) => impact.From == (string?)body["target"],
-        (OperationKind.Move, ImpactEffect.Move) => impact.Group == (string?)body["group"] && impact.To == (string?)body["target"],
-        (OperationKind.Restart, ImpactEffect.Restart) => impact.Group == (string?)body["group"],
-        (OperationKind.Standby or OperationKind.Maintenance or OperationKind.Fence, ImpactEffect.NoFailover) => true,
-        _ => false,
-    };
 
     /// <returns>Null: there is no plan, and the command needs none.</returns>
     private static async Task<ShownPlan?> PlanAsync(Session session, string cluster, string route, JsonNode? request)

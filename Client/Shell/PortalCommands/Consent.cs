@@ -9,24 +9,28 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.PortalCommands;
 
-/// <summary>Binds a request to the plan that its user has approved.</summary>
+/// <summary>Binds a request to the plan that <see cref="Approval"/> has let pass.</summary>
 internal static class Consent
 {
     private const int MostPlans = 3;
 
     /// <summary>
     /// Sends a request with the user's consent, which the portal checks at the moment of the change. If the request would by then do
-    /// worse than the plan that a person has seen, it is planned and asked for again.
+    /// worse than its plan, it is planned and approved again.
     /// </summary>
     /// <param name="announce">Shows a plan and obtains the consent. It is told whether it must make a new one. Null: there is none.</param>
     /// <param name="request">Makes the request from its query.</param>
+    /// <param name="isExport">The body began as an export. Only this program knows which later changes came from the same file.</param>
     public static async Task<PortalAnswer> SendAsync(
-        Session session, Func<bool, Task<ShownPlan?>> announce, Func<string, PortalRequest> request, bool isTrial = false)
+        Session session, Func<bool, Task<ShownPlan?>> announce, Func<string, PortalRequest> request, bool isTrial = false,
+        bool isExport = false)
     {
         for (var plans = 1; ; plans++)
         {
             var forecast = await announce(plans > 1);
-            var accept = session.Approval.Asks ? forecast?.Plan.Consent : null;
+            var mayRefuse = forecast is not null && !session.Approval.AllowsAll;
+            var stops = Allowance.NeededFor(forecast?.Plan.Impacts ?? []) == Allowance.Stop;
+            var accept = mayRefuse && (stops || isExport) ? forecast?.Plan.Consent : null;
             try
             {
                 var query = PortalRequest.Query(
@@ -35,7 +39,7 @@ internal static class Consent
                 WarnOfUnshown(forecast, answer.Json);
                 return answer;
             }
-            catch (CliException e) when (accept is not null && e.ProblemType == Codes.ImpactNotAllowed && plans < MostPlans)
+            catch (CliException e) when (mayRefuse && e.ProblemType == Codes.ImpactNotAllowed && plans < MostPlans)
             {
                 Terminal.Note("The cluster has changed since that plan was made, so nothing was done. This is the new plan:");
             }

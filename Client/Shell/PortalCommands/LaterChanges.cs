@@ -13,10 +13,7 @@ internal static class LaterChanges
 {
     private const int MostRevisions = 1_000;
 
-    /// <summary>The search for an export's content costs a request for each revision.</summary>
-    private const int MostSearched = 100;
-
-    /// <returns>Lines for the user; none if the file undoes nothing.</returns>
+    /// <returns>Lines for the user; none if the file undoes nothing that needs consent.</returns>
     public static async Task<IReadOnlyList<string>> UndoneAsync(
         Session session, PortalAnswer current, TopologyFile file, IReadOnlyList<TopologyChange> planned)
     {
@@ -30,9 +27,10 @@ internal static class LaterChanges
             if (file.Stamp is { NamesContent: true } content)
                 basis = await NewestWithAsync(session, cluster, content, basis);
             var objections = await CompareAsync(session, cluster, basis, newest, planned);
-            if (objections is [] || !session.Approval.IsStrict || bases.ExportOf(file) is not { } export)
-                return objections;
-            return StaleFile.UnlessRestore(objections, file, await AsContentAsync(session, cluster, export));
+            if (objections is [])
+                return [];
+            var exported = bases.ExportOf(file) is { } export ? await AsContentAsync(session, cluster, export) : null;
+            return StaleFile.NeedingConsent(objections, file, exported, session.Approval.IsStrict);
         }
         catch (CliException e) when (!session.Approval.IsStrict)
         {
@@ -66,7 +64,7 @@ internal static class LaterChanges
     /// <summary>The newest revision with this content, if it is later than the known basis; otherwise that basis.</summary>
     private static async Task<ExportStamp> NewestWithAsync(Session session, string cluster, ExportStamp content, ExportStamp known)
     {
-        var recent = (await session.Portal.GetAsync($"{cluster}/revisions?limit={MostSearched}")).AsArray()
+        var recent = (await session.Portal.GetAsync($"{cluster}/revisions?limit={UndoneChanges.MostSearched}")).AsArray()
             .Select(revision => ExportStamp.Of((long?)revision?["number"] ?? 0, $"{revision?["hash"]}"));
         foreach (var candidate in recent.TakeWhile(one => one.Revision > known.Revision))
         {
@@ -92,7 +90,7 @@ internal static class LaterChanges
     {
         if (basis.Revision >= newest)
             return [];
-        if (basis.NamesContent && newest > MostSearched)
+        if (basis.NamesContent && newest > UndoneChanges.MostSearched)
             return [StaleFile.TooOld];
         if (await StampOfAsync(session, cluster, basis.Revision) != basis)
             return []; // exported from another cluster
@@ -102,7 +100,7 @@ internal static class LaterChanges
         var revisions = (await session.Portal.GetAsync($"{cluster}/revisions{query}")).AsArray().OfType<JsonNode>()
             .Where(revision => (long?)revision["number"] > basis.Revision).ToList();
         var me = $"{(await session.Portal.GetAsync("me"))["name"]}";
-        var undone = StaleFile.Undone(since, planned, byOthers: revisions.Exists(r => $"{r["by"]}" != me));
+        var undone = UndoneChanges.Of(since, planned, byOthers: revisions.Exists(r => $"{r["by"]}" != me));
         return StaleFile.Objections(basis.Revision, newest, undone,
             revisions.ConvertAll(r => $"{r["number"]} by {r["by"]}{($"{r["why"]}" is [_, ..] why ? ": " + why : "")}"));
     }

@@ -19,7 +19,7 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
 
     public Printer Printer { get; } = new(parsed.GetValue(Flags.Json) ? "json" : parsed.GetRequiredValue(Flags.Output));
 
-    public Approval Approval => Approval.Of(parsed, TimeProvider.System, cancel);
+    public Approval Approval => Approval.Of(parsed, cancel);
 
     public PortalClient Portal => _portal ??= Node?.Connect(cancel) ?? new PortalClient(Login.Load(), cancel);
 

@@ -24,7 +24,7 @@ internal static class TakeOverStart
             session.Continues = null;
             warnings.ForEach(Terminal.Note);
             if (warnings.Count > 0)
-                await session.Approval.PauseAsync();
+                await session.Approval.AskAsync();
         }
 
         return await session.Portal.PostAsync($"{cluster}/actions/{kind}{PortalRequest.Query(("allow", allow))}", body);

@@ -43,7 +43,7 @@ internal static class TopologyCommands
 
         Warn(session, change.Forecast, change.File);
         if (change.Forecast.Plan.Problems.Any(problem => problem.Code == TopologyPlan.DuplicateCluster))
-            await session.Approval.PauseAsync();
+            await session.Approval.AskAsync();
         var cluster = change.Current ?? await session.Portal.SendAsync(Save(session, change, HttpMethod.Post, "clusters"));
         if (!change.StaysOutdated)
             Session.BasesOf(cluster).Applied(change.File, ExportStamp.Parse(cluster.ETag));
@@ -62,7 +62,7 @@ internal static class TopologyCommands
         edit(draft);
         draft.SpellOutRemovedWork();
         var (cluster, file) = ($"{current.Json["name"]}", TopologyFile.Edited(draft.Document.ToJsonString()));
-        var forecast = await ForecastAsync(session, cluster, file, current, KeepUnlisted);
+        var forecast = await ForecastAsync(session, cluster, file, current, KeepUnlisted) with { NamedStop = draft.NamedStop };
         if (session.Args.GetValue(Flags.DryRun))
             Show(session, forecast, $"No changes: {cluster} has these settings already.", file: file);
         else if (forecast.Plan.Changes.Count == 0)
@@ -107,10 +107,15 @@ internal static class TopologyCommands
         var (service, forecast) = (await ServiceCheck.BeforeAsync(session, path), change.Forecast);
         var saved = await Consent.SendAsync(session, async isAgain =>
         {
-            forecast = isAgain ? await ForecastAsync(session, change.Cluster, change.File, change.Current, change.Keep) : change.Forecast;
+            if (isAgain)
+            {
+                var anew = await ForecastAsync(session, change.Cluster, change.File, change.Current, change.Keep);
+                forecast = forecast with { Json = anew.Json, Plan = anew.Plan };
+            }
+
             await AnnounceAsync(session, forecast, Terminal.Line, change.File);
             return forecast;
-        }, query => Save(session, change, HttpMethod.Put, $"{path}/topology{query}{change.Keep}"), isTrial);
+        }, query => Save(session, change, HttpMethod.Put, $"{path}/topology{query}{change.Keep}"), isTrial, change.File.Stamp is not null);
         if (isTrial)
         {
             session.Continues = Operations.Continuation(path, CliJson.Read<ClusterOperation>(saved.Json));
@@ -157,7 +162,11 @@ internal static class TopologyCommands
         var keep = isRestore ? KeepAll : KeepUnlisted;
         var forecast = await ForecastAsync(session, cluster, file, current, keep);
         if (current is not null && forecast.Plan.Changes is [_, ..] planned)
-            forecast = forecast with { Objections = await LaterChanges.UndoneAsync(session, current, file, planned) };
+        {
+            var erased = await LaterChanges.UndoneAsync(session, current, file, planned);
+            forecast = forecast with { Objections = erased, ErasesChanges = erased.Count > 0 };
+        }
+
         return new Change(file, cluster, current, forecast, keep);
     }
 

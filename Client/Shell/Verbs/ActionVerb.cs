@@ -20,7 +20,7 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
             + "switched off. A portal also silences its alerts. If a service would stop, nothing changes without --allow stop.", Machine),
         new(OperationKind.InService, "Return a node or real server to service, and wait until it works again.", Machine),
         new(OperationKind.Standby, "Move a node's groups away, and wait until they serve elsewhere. The node keeps its vote, and its "
-            + "traffic as a real server. What no other node may run stays stopped, unless --allow forbids that.", Own),
+            + "traffic as a real server. If a service would stop, nothing changes without --allow stop.", Own),
         new(OperationKind.Online, "End a node's standby.", Own),
         new(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Own),
         new(OperationKind.EndMaintenance, "End a node's maintenance.", Own),

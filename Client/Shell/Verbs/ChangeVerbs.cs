@@ -8,7 +8,7 @@ internal static class ChangeVerbs
 {
     public static readonly Argument<long?> RollbackRevision = new("revision")
     {
-        Description = "The revision to restore; \"get revisions\" lists them. Default: the previous one.",
+        Description = "The revision to restore; \"get revisions\" lists them. Default: the previous one that did no harm.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -34,6 +34,9 @@ internal static class ChangeVerbs
         Array.ForEach(options, command.Add);
         return command;
     }
+
+    /// <param name="target">The revision that a rollback without a number has chosen instead of the previous one.</param>
+    public static string SkipNote(long target) => $"Note: This restores revision {target}, because the next one did harm and was undone.";
 
     /// <param name="result">created, changed or unchanged.</param>
     public static JsonObject Result(string cluster, string result, JsonNode? revision) =>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Verbs;
@@ -30,8 +31,8 @@ internal sealed record EditVerb(Command Command, Func<ParseResult, IEditTarget, 
                 VipVerbs.Remove(), new CheckVerbs().Remove(), ServiceVerbs.Remove(), ServerVerbs.Remove(), NodeVerbs.Remove(),
                 WebhookVerbs.Remove(), HookVerbs.Remove()),
             connect(Edit()),
-            connect(Switch("start", "Start a group that was stopped.", disabled: "false")),
-            connect(Switch("stop", "Stop a group on all nodes, until it is started again.", disabled: "true")),
+            connect(Switch("start", "Start a group that was stopped.", stops: false)),
+            connect(Switch("stop", "Stop a group on all nodes, until it is started again.", stops: true)),
         ];
 
         Command Parts(string verb, string description, params PartVerb[] parts)
@@ -82,13 +83,18 @@ internal sealed record EditVerb(Command Command, Func<ParseResult, IEditTarget, 
     private static TopologyEdits EditsOf(ParseResult args) =>
         new(args.GetValue(SetField) ?? [], args.GetValue(AddEntry) ?? [], args.GetValue(RemovePath) ?? []);
 
-    private static EditVerb Switch(string verb, string description, string disabled)
+    private static EditVerb Switch(string verb, string description, bool stops)
     {
         var group = new Argument<string>("group") { Description = "The group." };
         return new(new Command(verb, description) { group }, (args, target) =>
         {
-            var edits = new TopologyEdits([$"{JsonPointer.Append("/groups", args.GetRequiredValue(group))}/disabled={disabled}"], [], []);
-            return target.EditAsync(draft => edits.ApplyTo(draft.Document));
+            var name = args.GetRequiredValue(group);
+            var edits = new TopologyEdits([$"{JsonPointer.Append("/groups", name)}/disabled={(stops ? "true" : "false")}"], [], []);
+            return target.EditAsync(draft =>
+            {
+                edits.ApplyTo(draft.Document);
+                draft.NamedStop = stops ? new(ImpactKind.Group, name) : null;
+            });
         });
     }
 

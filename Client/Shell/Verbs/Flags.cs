@@ -18,11 +18,11 @@ internal static class Flags
 
     public static readonly Option<bool> Watch = new("--watch", "-w") { Description = "Show it again whenever it changes." };
 
-    public static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask or pause before service is interrupted." };
+    public static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Ask nothing, as in a script. It allows no stop." };
 
     public static readonly Option<string> Allow = new Option<string>("--allow")
     {
-        Description = "Ask nothing, and refuse if the effect is worse than this. An interruption is a restart or a move.",
+        Description = "The worst effect that you accept. By default, only what the command names may stop.",
     }.AcceptOnlyFromAmong(Allowance.None, Allowance.Interruption, Allowance.Stop);
 
     public static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show the plan, and change nothing." };

@@ -10,6 +10,12 @@ internal sealed record ShownPlan(JsonNode Json, TopologyPlan Plan)
     /// <value>The lines of a reason to ask other than impacts, such as changes by others that would be undone.</value>
     public IReadOnlyList<string> Objections { get; init; } = [];
 
+    /// <value>The <see cref="Objections"/> list later changes that the file would erase, which needs the same consent as a stop.</value>
+    public bool ErasesChanges { get; init; }
+
+    /// <value>What the command itself asks to stop, if anything.</value>
+    public NamedStop? NamedStop { get; init; }
+
     /// <value>On a node, an impact begins with its group, and a difference with a word.</value>
     public bool IsOnNode { get; private init; }
 

@@ -38,8 +38,8 @@ public sealed class OperationDetails : IOperationFilter
         ["at"] = "Return the state at this past time (RFC 3339).",
         ["dryRun"] = "Change nothing, and return what would happen instead: for a change or an action, a TopologyPlan.",
         ["trial"] = "Roll the change out node by node, and roll it back if it causes a failure.",
-        ["allow"] = "The worst effect that you accept: none, interruption (restarts and moves) or stop (the default). "
-            + "A worse one gets 409 with impacts, and nothing is changed.",
+        ["allow"] = "The worst effect that you accept: none, interruption (restarts and moves) or stop. "
+            + "By default, only what the request names may stop. A worse effect gets 409 with impacts, and nothing is changed.",
         ["accept"] = "The consent of the plan that you have seen. If the request would now do anything worse, it gets 409.",
         ["keep"] = "Keep today's drains, maintenance, stops and nodes out of service. unlisted: unless the document sets those fields. "
             + "all: whatever it says. Default: all for an unchanged YAML export, and otherwise unlisted.",

@@ -29,7 +29,7 @@ public sealed class MoveCommandTests
 
         // Scripts could always rely on these two.
         Assert.Contains("does not move yet", cluster.Command(1, "move web b"));
-        Assert.Contains("no other node may run it", cluster.Command(1, "standby"));
+        Assert.Contains("no other node may run it", cluster.Command(1, "standby --allow stop"));
 
         cluster.Order(1, "online");
         cluster.Command(1, "move web");

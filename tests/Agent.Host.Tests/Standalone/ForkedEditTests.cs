@@ -64,7 +64,7 @@ public sealed class ForkedEditTests
         using var hosts = new AgentCluster(hosts: 3);
         var first = Init(hosts, nodes: 3);
         var alone = first with { Nodes = [first.Nodes[0]] };
-        Assert.Contains("first set their votes to 0", Apply(hosts, 1, alone, "--allow stop", exitCode: 1));
+        Assert.Contains("first set their votes to 0", Apply(hosts, 1, alone, "--allow stop", exitCode: 7));
         Apply(hosts, 1, first with { Nodes = [first.Nodes[0], .. first.Nodes.Skip(1).Select(node => node with { Votes = 0 })] }, "");
         hosts.WaitForStatus(1, "(1 of 1 vote");
         Apply(hosts, 1, alone, "--allow none");

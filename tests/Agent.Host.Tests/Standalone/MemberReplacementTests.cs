@@ -21,7 +21,7 @@ public sealed class MemberReplacementTests
         Join(1, secretOf: 2);
 
         var moved = hosts.Command(2, "export").Replace("10.88.1.1", "10.88.1.3");
-        Assert.Contains("a does not have its new address yet", Apply(moved, exitCode: 1));
+        Assert.Contains("a does not have its new address yet", Apply(moved, exitCode: 7));
         Assert.Contains("a still has the cluster's keys", Apply(moved.Replace("- name: a", "- name: c"), exitCode: 0));
         hosts.WaitForStatus(1, "not-in-topology");
         Assert.Contains("a has been removed", hosts.Command(1, "rollback", exitCode: 1));

@@ -34,7 +34,7 @@ public sealed class OutOfServiceTests : IDisposable
         Assert.Matches("vip +started +b", Pair.Command(1, "get groups"));
         Assert.Contains("a can be switched off", Pair.Command(2, "out-of-service a"));
         Assert.Contains("Run: clusterportal in-service a", Pair.Command(2, "status"));
-        Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "out-of-service b", exitCode: 1));
+        Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "out-of-service b", exitCode: 7));
 
         Pair.Kill(1);
         Pair.Start(1);

@@ -13,17 +13,17 @@ public sealed class RoutineChangeTests : IDisposable
     public void A_mistyped_condition_is_refused_and_a_correct_one_needs_no_allowance()
     {
         Assert.Contains("check fails here (connection refused)",
-            Pair.Command(1, "init --node a --vip 10.88.0.50 --peer b=10.88.0.2 --check tcp://127.0.0.1:8080 --allow none", exitCode: 1));
+            Pair.Command(1, "init --node a --vip 10.88.0.50 --peer b=10.88.0.2 --check tcp://127.0.0.1:8080 --allow none", exitCode: 7));
         Pair.Form();
 
         Assert.Matches("(?s)On a, b, the condition check fails.*VIP 10.88.0.50 stops.*--allow stop",
-            Apply(2, WithCondition("kind: tcp, port: 8080"), exitCode: 1));
-        Assert.Contains("VIP 10.88.0.50 stops", Apply(1, WithCondition("kind: process, process: hapoxy"), exitCode: 1));
+            Apply(2, WithCondition("kind: tcp, port: 8080"), exitCode: 7));
+        Assert.Contains("VIP 10.88.0.50 stops", Apply(1, WithCondition("kind: process, process: hapoxy"), exitCode: 7));
         var script = WithCondition($"kind: script, command: [sh, -c, 'touch {Pair.PathOf("ran")}; false']");
         Assert.Contains("have not run yet", Apply(1, script, "--dry-run"));
         Assert.False(File.Exists(Pair.PathOf("ran")));
-        Assert.Contains("VIP 10.88.0.50 stops", Apply(1, script, exitCode: 1));
-        Assert.Contains("moves from a to b", Apply(1, WithCondition("kind: tcp, port: 8080, nodes: [a]"), "--allow none", exitCode: 1));
+        Assert.Contains("VIP 10.88.0.50 stops", Apply(1, script, exitCode: 7));
+        Assert.Contains("moves from a to b", Apply(1, WithCondition("kind: tcp, port: 8080, nodes: [a]"), "--allow none", exitCode: 7));
         Assert.Contains("service goes on", Apply(2, WithCondition("kind: tcp, port: 80, fall: 3"), "--allow none"));
 
         Assert.Equal(1, Pair.Session(requests: 1));
@@ -40,10 +40,11 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.Contains("Revision 3 has rolled the change back, and service has returned", Apply(2, broken, exitCode: 1));
         Assert.NotEqual(0, Pair.Session(requests: 1));
         Assert.DoesNotContain("app", Export(1).Split('\n', 2)[1]);
+        Assert.Matches("(?s)restores revision 1, because.*Unchanged: revision 3", Pair.Command(1, "rollback"));
     }
 
     [RootFact]
-    public void The_second_standby_is_refused_under_allow_and_every_reader_sees_the_outage()
+    public void The_second_standby_is_refused_and_every_reader_sees_the_outage()
     {
         Pair.Form();
         WaitForVerdict(2, "Healthy");
@@ -52,10 +53,10 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.StartsWith("CLUSTER UNKNOWN: --nagios has", Pair.Command(2, "status --nagios --json", exitCode: 3));
         Assert.StartsWith("CLUSTER UNKNOWN: Unrecognized", Pair.Command(2, "status --nagios --bogus", exitCode: 3));
         Assert.Contains("standby a: done", Pair.Command(2, "standby a --allow interruption"));
-        Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "standby --allow interruption", exitCode: 1));
+        Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "standby", exitCode: 7));
         Assert.Equal(2, Pair.Session(requests: 1));
 
-        Assert.Contains("warning: vip: VIP 10.88.0.50 stops", Pair.Command(2, "standby"));
+        Assert.Contains("warning: vip: VIP 10.88.0.50 stops", Pair.Command(2, "standby --allow stop"));
         WaitForVerdict(1, "A VIP is down");
         foreach (var flags in (string[])["", "--json", "-o json", "-o yaml"])
             Assert.Contains(ProblemCode.GroupDown, Pair.Command(1, $"status --check {flags}", exitCode: 9));
@@ -77,14 +78,14 @@ public sealed class RoutineChangeTests : IDisposable
         Apply(1, exported + "description: second", "--allow none"); // the same file's own change
         Apply(2, Export(2).Replace("- name: b\n", "- name: b\n  standby: true\n"));
 
-        Assert.Matches("(?s)would undo.*/nodes/b/standby", Apply(1, exported + "description: third", "--allow none", exitCode: 1));
+        Assert.Matches("(?s)would undo.*/nodes/b/standby", Apply(1, exported + "description: third", exitCode: 7));
         Assert.Contains("standby: true", Export(1));
-        Assert.Contains("would undo", Apply(1, exported + "description: third"));
+        Assert.Contains("would undo", Apply(1, exported + "description: third", "--allow stop"));
 
         File.WriteAllText(Pair.PathOf("mine"), Export(1).Replace("third", "mine"));
         File.WriteAllText(Pair.PathOf("theirs"), Export(1).Replace("third", "theirs"));
         Pair.Command(1, $"apply -f - --allow none < {Pair.PathOf("mine")}");
-        Assert.Contains("would undo", Pair.Command(1, $"apply -f - --allow none < {Pair.PathOf("theirs")}", exitCode: 1));
+        Assert.Contains("would undo", Pair.Command(1, $"apply -f - --allow none < {Pair.PathOf("theirs")}", exitCode: 7));
     }
 
     [RootFact]
@@ -96,7 +97,7 @@ public sealed class RoutineChangeTests : IDisposable
         var numbered = $"# ClusterPortal revision {held.RevisionNumber}-{held.RevisionHash[..12]}.\n{exported.Split('\n', 2)[1]}";
         Pair.Command(2, "edit --set /description=theirs");
 
-        Assert.Contains("would undo", Apply(1, numbered + "description: mine", "--allow none", exitCode: 1));
+        Assert.Contains("would undo", Apply(1, numbered + "description: mine", "--allow none", exitCode: 7));
         Assert.Contains("unchanged export", Apply(1, numbered, "--allow none"));
         Assert.Equal(exported, Export(2));
     }
@@ -146,7 +147,7 @@ public sealed class RoutineChangeTests : IDisposable
         foreach (var host in (int[])[2, 1])
         {
             var moved = Export(1).Replace($"10.88.0.{host}\n", $"10.88.0.3{host}\n");
-            Assert.Contains("does not have its new address", Apply(1, moved, exitCode: 1));
+            Assert.Contains("does not have its new address", Apply(1, moved, exitCode: 7));
             Pair.Run(host, $"ip address add 10.88.0.3{host}/24 dev eth0");
             Assert.Contains("service goes on", Apply(1, moved, "--allow none"));
         }
@@ -155,7 +156,7 @@ public sealed class RoutineChangeTests : IDisposable
             + "add rule ip wall in udp dport 695 drop'");
         Pair.Command(1, """edit --add '/paths={"name": "new", "kind": "broadcast", "interface": "eth0", "port": 695}' --no-wait""");
         Assert.Contains("only on lan",
-            Pair.Command(1, "edit --remove /paths/lan --remove /nodes/a/addresses --remove /nodes/b/addresses", exitCode: 1));
+            Pair.Command(1, "edit --remove /paths/lan --remove /nodes/a/addresses --remove /nodes/b/addresses", exitCode: 7));
         Assert.Contains("a up", Pair.Command(2, "status"));
         Assert.Equal(1, Pair.Session(requests: 1));
         Assert.Empty(Pair.Events(2, EventKind.GroupStarted));
@@ -178,12 +179,14 @@ public sealed class RoutineChangeTests : IDisposable
 
         File.WriteAllText(Pair.PathOf("now.yaml"), Export(1));
         Pair.Command(1, $"plan --check -f {Pair.PathOf("now.yaml")}");
-        Assert.Contains("--allow stop", Pair.Command(1, "edit --set /groups/vip/disabled=true", exitCode: 1));
+        Assert.Contains("--allow stop", Pair.Command(1, "edit --set /groups/vip/disabled=true", exitCode: 7));
         Pair.Command(1, "stop vip");
         Pair.Until(() => !Pair.Holds(1) && !Pair.Holds(2), "the VIP stays");
         Assert.Contains("\"impacts\"", Pair.Command(1, $"plan --check -o json -f {Pair.PathOf("now.yaml")}", exitCode: 10));
         Pair.Command(2, "start vip");
         Pair.Until(() => Pair.Session(requests: 1, timeoutMs: 200) > 0, "the VIP does not return");
+        Pair.Command(1, "remove vip 10.88.0.50 --yes");
+        Pair.Until(() => !Pair.Holds(1) && !Pair.Holds(2), "the removed VIP stays");
     }
 
     [RootFact]

@@ -44,28 +44,25 @@ public sealed class UnattendedRolloutTests : IDisposable
     }
 
     [RootFact]
-    public void Ctrl_C_keeps_the_change()
+    public void The_change_is_undone_after_Ctrl_C()
     {
         Pair.Form();
         var command = CommitBrokenStart();
-        // While the agent rewrites the file, its temporary copy lies beside it.
-        Assert.Single(StoredRollouts, file => Path.GetExtension(file) == ".json");
 
         Pair.Run(1, $"kill -INT {command}");
-        Pair.Until(() => StoredRollouts.Length == 0, "the rollout goes on");
         LetStartFail();
-        Assert.Equal(2, Pair.Report(1).RevisionNumber);
+        AssertUndoneBy(revision: 3);
     }
 
     [RootFact]
-    public void The_end_of_the_timeout_keeps_the_change()
+    public void The_change_is_undone_after_the_timeout()
     {
         Pair.Form();
         CommitBrokenStart(options: "--timeout 1");
 
-        Pair.Until(() => Output.Contains("The change stays in force"), "the command goes on waiting");
-        Assert.Empty(StoredRollouts);
+        Pair.Until(() => Output.Contains("The agent goes on watching"), "the command goes on waiting");
         LetStartFail();
+        AssertUndoneBy(revision: 3);
     }
 
     private void LetStartFail() => File.WriteAllText(Pair.PathOf("fail"), "");
@@ -77,7 +74,8 @@ public sealed class UnattendedRolloutTests : IDisposable
         Pair.Until(() => StoredRollouts.Length == 0, "the rollout does not end");
         Assert.DoesNotContain("pinned", Pair.Command(1, "status"));
         Assert.Contains($"Revision {revision - 1} was rolled back: ", Pair.Command(2, "events"));
-        Assert.Contains($"warning: This restores revision {revision - 1}, which was rolled back", Pair.Command(2, "rollback --dry-run"));
+        Assert.Contains($"warning: This restores revision {revision - 1}, which", Pair.Command(2, $"rollback {revision - 1} --dry-run"));
+        Assert.Contains($"Unchanged: revision {revision}", Pair.Command(2, "rollback"));
     }
 
     /// <summary>Returns the process id of the command, which still waits.</summary>

@@ -58,18 +58,19 @@ public sealed class AdmissionTests(PortalFixture portal) : PlayedCluster(portal)
     }
 
     [Fact]
-    public async Task A_call_without_consent_goes_on_and_is_told_what_it_does_after_the_one_before()
+    public async Task A_call_that_allows_a_stop_is_told_what_it_does_after_the_one_before()
     {
         await PostAsync("/actions/standby", new { node = "lb1" });
 
-        var (status, body) = await PostAsync("/actions/standby", new { node = "lb2" });
+        var (status, body) = await PostAsync("/actions/standby?allow=stop", new { node = "lb2" });
         Assert.Equal((HttpStatusCode.Accepted, AllStops), (status, Effects(body)));
     }
 
     [Fact]
     public async Task A_yes_on_a_terminal_covers_only_what_was_shown()
     {
-        string[] words = [.. CliUser.Program, "apply", "-f", User.Write("c.json", CanonicalJson.Write(Banned))];
+        var withoutService = Banned with { VirtualServices = [] };
+        string[] words = [.. CliUser.Program, "apply", "-f", User.Write("c.json", CanonicalJson.Write(withoutService))];
         using var command = new RunningCommand(
             ["script", "--quiet", "--return", "--command", string.Join(' ', words.Select(word => $"'{word}'")), "/dev/null"],
             User.Variables);

@@ -104,8 +104,8 @@ internal sealed partial class ChangeRun
         };
     }
 
-    /// <summary>A script allows interruptions. A person accepts the plan as it is now.</summary>
-    private Consent ConsentTo(Request request) => _random.OneIn(2) ? new(Allowance.Interruption)
+    /// <summary>A script gives no allowance. A person accepts the plan as it is now.</summary>
+    private Consent ConsentTo(Request request) => _random.OneIn(2) ? new()
         : new(Accept: Consent.To(PlanOf(request, _portal.Status()) ?? Outlook.Harmless));
 
     private Outlook? PlanOf(Request request, ClusterStatus seen) =>
@@ -125,7 +125,9 @@ internal sealed partial class ChangeRun
             return;
         }
 
-        Note(what, outlook);
+        // A script has consented to no stop, even if the plan shows one.
+        var consented = outlook.Impacts.Where(impact => consent.Accept is not null || impact.Effect != ImpactEffect.Stop);
+        Note(what, outlook with { Impacts = [.. consented] });
         if (prepared is null)
             _portal.Apply(request.Draft);
         else

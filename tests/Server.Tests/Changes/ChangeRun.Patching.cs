@@ -58,13 +58,13 @@ internal sealed partial class ChangeRun
         return new(OperationKind.OutOfService, _random.Pick([.. owners, .. _portal.Topology.Nodes.Select(node => node.Name)]));
     }
 
-    /// <summary>As with --allow interruption, so no stop is announced.</summary>
+    /// <summary>As without --allow, so no stop is announced.</summary>
     private void Operate(OperationRequest request)
     {
         if (_portal.Prepare(request) is not { Obstacle: null } plan)
             return;
         var outlook = _portal.Plan(plan.WholeChange!(_portal.Topology), request);
-        var refusal = new Consent(Allowance.Interruption).Refusal(outlook);
+        var refusal = new Consent().Refusal(outlook);
         Tell($"{request.Kind} {plan.Subject}: {refusal?.Message ?? "begins"}");
         if (refusal is not null)
             return;
@@ -86,7 +86,7 @@ internal sealed partial class ChangeRun
         var broken = program.With("fault", "fails");
         var groups = topology.Groups.Select(g => g with { Resources = [.. g.Resources.Select(r => r.Name == program.Name ? broken : r)] });
         var draft = topology with { Groups = [.. groups] };
-        if (new Consent(Allowance.Interruption).Refusal(_portal.Plan(draft, action: null)) is not null)
+        if (new Consent().Refusal(_portal.Plan(draft, action: null)) is not null)
             return;
         Tell($"break {program.Name}");
         _operators.Add(new SimulatedOperator(_cluster, _portal, isOnNode: true).Apply(draft));

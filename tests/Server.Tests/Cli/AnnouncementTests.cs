@@ -35,7 +35,7 @@ public sealed class AnnouncementTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_strict_call_is_refused_for_what_the_nodes_find_and_another_is_warned()
+    public async Task A_strict_call_is_refused_for_what_the_nodes_find_and_for_what_is_unknown()
     {
         var group = _topology.Groups[0];
         var typo = _topology with
@@ -50,7 +50,7 @@ public sealed class AnnouncementTests(PortalFixture portal) : IAsyncLifetime
         _agents.ForEach(agent => agent.Checks = _ => new([], Complete: true));
         Assert.Equal((HttpStatusCode.Conflict, "unknown"), await PutAsync(untried, "?allow=none"));
         Assert.Equal((HttpStatusCode.OK, null), await PutAsync(_topology with { Description = "words" }, "?allow=none"));
-        Assert.Equal((HttpStatusCode.OK, "stop"), await PutAsync(_topology with { VirtualServices = [] }, ""));
+        Assert.Equal((HttpStatusCode.OK, "stop"), await PutAsync(_topology with { VirtualServices = [] }, "?allow=stop"));
         Assert.Equal(3, Revision);
     }
 

@@ -20,10 +20,10 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         Assert.Equal("standby a: done\n", standby.Out);
         Assert.Contains("The command \"online a\" undoes this.\n", standby.Errors, StringComparison.Ordinal);
         Assert.False(cluster.Job.Runs(1));
-        await _user.FailsAsync(7, "10.88.0.50", "standby", "b", "--allow", "interruption");
+        await _user.FailsAsync(7, "10.88.0.50", "standby", "b");
         Assert.Equal(1, await _user.AnswerAsync("n", "standby", "b"));
         Assert.True(cluster.Job.Runs(2));
-        Assert.Matches(@"\nstandby b: done, but .*vip.* stays? stopped\n$", await _user.OkAsync("standby", "b"));
+        Assert.Matches(@"\nstandby b: done, but .*vip.* stays? stopped\n$", await _user.OkAsync("standby", "b", "--allow", "stop"));
         await _user.OkAsync("online", "b");
         await _user.OkAsync("online", "a");
         await _user.OkAsync("move", "vip", "a");

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Contracts;
@@ -58,6 +60,33 @@ public sealed class StaleFileTests(PortalFixture portal) : IAsyncLifetime
         Assert.Equal(3, Revision);
     }
 
+    [Fact]
+    public async Task A_file_from_git_goes_ahead_and_lists_what_it_undoes()
+    {
+        var file = _user.Write("c.json", CanonicalJson.Write(Samples.Topology(_name) with { Description = "from git" }));
+        await _user.OkAsync("apply", "-f", file);
+        await AddVipAsync();
+
+        await _user.RunAsync(7, ["apply", "-f", file, "--allow", "interruption"]);
+        Assert.Contains(Undone, (await _user.RunAsync(0, ["apply", "-f", file])).Errors, StringComparison.Ordinal);
+        Assert.Equal(4, Revision);
+    }
+
+    [Fact]
+    public async Task REST_refuses_an_edited_export_that_would_erase_a_later_change()
+    {
+        var exported = await DownloadAsync();
+        await AddVipAsync();
+
+        var (status, text) = await PutAsync(Edited(exported), "");
+        Assert.Equal((HttpStatusCode.Conflict, 2), (status, Revision));
+        Assert.Contains("/groups/vip/resources/second", text, StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.OK, (await PutAsync(exported, "")).Status);
+        await AddVipAsync();
+        Assert.Equal(HttpStatusCode.OK, (await PutAsync(Edited(exported), "?allow=stop")).Status);
+        Assert.Equal(5, Revision);
+    }
+
     [Theory]
     [InlineData("short")]
     [InlineData("json")]
@@ -75,7 +104,7 @@ public sealed class StaleFileTests(PortalFixture portal) : IAsyncLifetime
         };
         using var theirs = await portal.ChangeAsync(_name, t => t with { Nodes = [.. t.Nodes.Select(n => n with { Priority = 7 })] });
 
-        var refused = await _user.RunAsync(7, ["apply", "-f", _user.Write("edited", Edited(exported)), "--allow", "none"]);
+        var refused = await _user.RunAsync(7, ["apply", "-f", _user.Write("edited", Edited(exported))]);
         Assert.Contains("would undo", refused.Errors, StringComparison.Ordinal);
         await _user.OkAsync("apply", "-f", _user.Write("unchanged", exported), "--allow", "none");
         Assert.Equal((3, before), (Revision, await DownloadAsync()));
@@ -87,6 +116,16 @@ public sealed class StaleFileTests(PortalFixture portal) : IAsyncLifetime
     {
         using var admin = portal.Admin();
         return $"{JsonNode.Parse(await admin.GetStringAsync($"/api/v1/clusters/{_name}/export/yaml"))![0]!["text"]}";
+    }
+
+    private async Task<(HttpStatusCode Status, string Text)> PutAsync(string yaml, string query)
+    {
+        using var admin = portal.Admin();
+        using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{_name}/topology{query}");
+        request.Content = new StringContent(yaml, Encoding.UTF8, "application/yaml");
+        request.Headers.TryAddWithoutValidation("If-Match", portal.Live.Find(_name)!.Head.ETag);
+        using var answer = await admin.SendAsync(request);
+        return (answer.StatusCode, await answer.Content.ReadAsStringAsync());
     }
 
     private async Task AddVipAsync()

@@ -16,13 +16,14 @@ public sealed class ServingNodeRemovalTests
     [InlineData(ForwardingMethod.Gate)]
     [InlineData(ForwardingMethod.Ipip)]
     [InlineData(ForwardingMethod.Masq)]
-    public void It_warns_of_a_server_that_has_clients_and_refuses_nothing(ForwardingMethod forwarding)
+    public void It_warns_of_a_server_that_has_clients_which_only_allow_none_refuses(ForwardingMethod forwarding)
     {
         var outlook = RemoveWeb2(With(Web1, Web2 with { Forwarding = forwarding }));
 
         Assert.Equal("web2 reset", Effects(outlook));
         Assert.Contains("Run out-of-service web2 first", outlook.Impacts[0].Message, StringComparison.Ordinal);
-        Assert.Null(new Consent(Allowance.None).Refusal(outlook));
+        Assert.Null(new Consent().Refusal(outlook));
+        Assert.NotNull(new Consent(Allowance.None).Refusal(outlook));
     }
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
 
         Assert.Contains("vip: VIP 10.88.0.50 restarts on a", Apply(2, first.Replace("Length: 24", "Length: 32"), "--dry-run"));
         Assert.Matches("(?s)On a, b, .*eht0.* stops.*--allow stop",
-            Apply(2, first.Replace("prefixLength: 24", "interface: eht0"), exitCode: 1));
+            Apply(2, first.Replace("prefixLength: 24", "interface: eht0"), exitCode: 7));
         Assert.Contains("/colour", Apply(2, first + "colour: red", exitCode: 4));
         var results = await Task.WhenAll(hosts.Network.Hosts.Select(host =>
             Task.Run(() => Apply(host, $"{first}description: host {host}", exitCode: null))));
@@ -96,7 +96,7 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
 
         Agent(2, "standby"); // so that the split gives the VIP no second owner
         hosts.Network.Isolate(2);
-        Assert.Contains("--without b", Apply(1, first + "description: left", exitCode: 1));
+        Assert.Contains("--without b", Apply(1, first + "description: left", exitCode: 7));
         Apply(1, first + "description: left", "--without b");
         Apply(2, first + "description: right", "--without a");
         hosts.Network.Rejoin(2);

@@ -143,7 +143,7 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>Begins to apply a change of the newest revision on trial.</summary>
     public async Task<Guid> ApplyAsync(ClusterTopology topology)
     {
-        using var answer = await PutAsync(topology, "?trial=true");
+        using var answer = await PutAsync(topology, "?trial=true&allow=stop");
         return (await answer.Content.ReadFromJsonAsync<ClusterOperation>())!.Id;
     }
 
@@ -168,7 +168,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     public async Task<ClusterOperation> BeginAsync(string kind, object body)
     {
-        using var answer = await _api!.PostAsJsonAsync($"clusters/{Name}/actions/{kind}", body);
+        using var answer = await _api!.PostAsJsonAsync($"clusters/{Name}/actions/{kind}?allow=stop", body);
         Assert.True(answer.StatusCode == HttpStatusCode.Accepted, $"{kind}: {await answer.Content.ReadAsStringAsync()}");
         Assert.Equal(HttpStatusCode.OK, (await _api!.GetAsync(answer.Headers.Location)).StatusCode);
         return (await answer.Content.ReadFromJsonAsync<ClusterOperation>())!;
@@ -285,7 +285,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     public string SettingsOf(int host) => Path.Combine(StateOf(host), "agent.conf");
 
-    public async Task<HttpResponseMessage> PutAsync(ClusterTopology topology, string query = "")
+    public async Task<HttpResponseMessage> PutAsync(ClusterTopology topology, string query = "?allow=stop")
     {
         using var read = await _api!.GetAsync("clusters/" + Name);
         using var request = new HttpRequestMessage(HttpMethod.Put, $"clusters/{Name}/topology{query}") { Content = PortalFixture.Json(topology) };

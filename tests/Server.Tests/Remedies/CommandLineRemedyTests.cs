@@ -41,12 +41,12 @@ public sealed class CommandLineRemedyTests(PortalFixture portal) : PlayedCluster
         User.Variables.Remove("CLUSTERPORTAL_CLUSTER");
         var renamed = first with { Name = Samples.Name() };
 
-        Assert.Equal(130, await User.TypeAsync("Press Ctrl-C", "\u0003", "apply", "-f", FileOf(renamed)));
+        Assert.Equal(1, await User.AnswerAsync("n", "apply", "-f", FileOf(renamed)));
         Assert.Null(Portal.Live.Find(renamed.Name));
 
         var script = await User.RunAsync(0, ["apply", "-f", FileOf(renamed)]);
         Assert.Contains($"The cluster \"{first.Name}\" also has the node lb1", script.Errors, StringComparison.Ordinal);
-        Assert.Equal(0, await User.TypeAsync("Press Ctrl-C", "", "apply", "-f", FileOf(renamed with { Name = Samples.Name() })));
+        Assert.Equal(0, await User.AnswerAsync("y", "apply", "-f", FileOf(renamed with { Name = Samples.Name() })));
     }
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class TrialTests(PortalFixture portal)
     }
 
     [Fact]
-    public async Task The_plan_of_a_rollback_names_the_harm_that_its_revision_has_done()
+    public async Task The_plan_of_a_rollback_names_the_harm_of_a_revision_which_a_bare_rollback_skips()
     {
         var etag = await portal.CreateAsync(_topology);
         await using var agents = await AgentsAsync(deafWith: 2);
@@ -98,6 +98,11 @@ public sealed class TrialTests(PortalFixture portal)
         var warning = JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["problems"]![0]!;
         Assert.Equal("warning", (string?)warning["severity"]);
         Assert.Matches("This restores revision 2, .*no longer reach lb2", (string?)warning["message"]);
+
+        using var user = new Cli.CliUser();
+        user.Variables["CLUSTERPORTAL_URL"] = portal.Address.ToString();
+        user.Variables["CLUSTERPORTAL_TOKEN"] = await portal.TokenAsync(Roles.Admin);
+        Assert.Contains("unchanged: revision 3", await user.OkAsync("rollback", "-c", _topology.Name), StringComparison.Ordinal);
     }
 
     /// <summary>The portal that began ends in the middle; agents stay with the other one.</summary>

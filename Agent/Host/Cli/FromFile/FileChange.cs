@@ -13,7 +13,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Cli.FromFile;
 
 /// <summary>
-/// One look at a node's file, which it applies as <c>apply --allow interruption</c> would. Like that command, it has a process of its
+/// One look at a node's file, which it applies as <c>apply</c> would. Like that command, it has a process of its
 /// own: a plan's memory and time must not delay the agent's heartbeats.
 /// </summary>
 /// <param name="output">Gets the plan and the result of a change.</param>
@@ -129,10 +129,10 @@ internal sealed class FileChange(StateDirectory state, ClusterFiles files, TextW
     private async Task<string?> ApplyAsync(
         FileRecord record, JoinSecret held, ClusterTopology meant, TopologyFile file, CancellationToken cancel)
     {
-        using var rollout = new RolloutFollower(state, seconds: null, isStrict: true, time);
+        var rollout = new RolloutFollower(state, seconds: null, isStrict: true, time);
         var change = new MemberChange(held, _members, output)
         {
-            Approval = new(Allowance.Interruption, yes: true, time, cancel),
+            Approval = new(allow: null, yes: true, cancel),
             // Before its nodes have first met, a cluster waits for none of them.
             Without = FirstRevision.IsConfirmed(held.Revision) ? [] : [.. held.Topology.Nodes.Select(node => node.Name)],
             Source = file,

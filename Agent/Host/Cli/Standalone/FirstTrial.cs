@@ -1,7 +1,7 @@
 using ClusterPortal.Agent.Host.Inspection.Readiness;
-using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Operations.WhatIf;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Topology;
@@ -26,8 +26,8 @@ internal static class FirstTrial
         }
 
         if (failing.Count > 0 && approval.IsStrict)
-            throw new AgentException("Nothing was changed. Correct the condition, or start what it checks.");
+            throw new CliException(ExitCode.Conflict, "Nothing was changed. Correct the condition, or start what it checks.");
         if (failing.Count > 0)
-            await approval.PauseAsync();
+            await approval.AskAsync();
     }
 }

@@ -91,7 +91,7 @@ internal static class Joining
     {
         var change = new MemberChange(secret, members, output)
         {
-            Approval = new(Allowance.None, yes: true, TimeProvider.System, CancellationToken.None),
+            Approval = new(Allowance.None, yes: true, CancellationToken.None),
             Without = without is null ? [] : [without],
         };
         var (_, revision) = change.ApplyAsync(draft, CancellationToken.None).GetAwaiter().GetResult();

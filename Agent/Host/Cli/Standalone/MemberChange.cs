@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Agent.Operations.WhatIf;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
@@ -30,14 +31,17 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
 
     public bool ShowsAllWarnings { get; init; }
 
-    /// <value>A stop is what the command itself asks for.</value>
-    public bool MayStop { get; init; }
+    /// <value>What the command itself asks to stop, if anything.</value>
+    public NamedStop? NamedStop { get; init; }
 
     /// <value>The action that the change carries out, if any.</value>
     public OperationRequest? Action { get; init; }
 
-    /// <value>The reasons against these differences, other than their impacts.</value>
+    /// <value>Lists the later changes that these differences would erase, if that needs consent.</value>
     public Func<IReadOnlyList<TopologyChange>, IReadOnlyList<string>> Objections { get; init; } = _ => [];
+
+    /// <inheritdoc cref="RolloutStart.IsFinal"/>
+    public bool IsFinal { get; init; }
 
     /// <value>Null: the change ends with its commit.</value>
     public RolloutFollower? Rollout { get; init; }
@@ -58,16 +62,21 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         var plan = await PlanAsync(status, draft, warnings, cancel);
         Refuse(plan.Refusal);
         var obstructed = ShownPlan.OnNode(plan).WithObstacles();
-        var shown = obstructed with { Objections = [.. obstructed.Objections, .. Objections(plan.Changes)] };
-        var printed = Approval.IsStrict && !IsDryRun ? shown with { Objections = [] } : shown; // the refusal lists them
+        var erased = Objections(plan.Changes);
+        var shown = obstructed with
+        {
+            Objections = [.. obstructed.Objections, .. erased],
+            ErasesChanges = erased.Count > 0,
+            NamedStop = NamedStop,
+        };
+        var isRefused = !IsDryRun && (Approval.IsStrict || (shown.ErasesChanges && !Approval.Asks && !Approval.AllowsAll));
+        var printed = isRefused ? shown with { Objections = [] } : shown; // the refusal lists them
         Print(PlanView.Warnings(shown.Plan, ShowsAllWarnings,
             Source is not null ? null : TopologyFile.Edited(CanonicalJson.Write(Secrets.Hide(draft))).Describe));
         var isBrief = Action is not null && !IsDryRun;
         Print([.. isBrief ? Effects(printed) : PlanView.Lines(printed, ShowsAllWarnings), .. commit.Warnings(draft)]);
         if (IsDryRun)
             return (shown, held.Revision);
-        if (!MayStop)
-            Approval.RefuseStops(shown);
         await Approval.ProceedAsync(shown);
         return (shown, await RollOutAsync(commit, draft, status, plan, cancel));
     }
@@ -83,7 +92,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
     private static void Refuse(string? obstacle)
     {
         if (obstacle is not null)
-            throw new AgentException("Nothing was changed. " + obstacle);
+            throw new AgentException("Nothing was changed. " + obstacle, (int)ExitCode.Conflict);
     }
 
     private async Task<TopologyPlan> PlanAsync(
@@ -92,8 +101,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         var planner = new RequestPlanner(new MemberAccess(status, held.Topology, new MemberChannel(members, status, !IsDryRun)));
         var plan = Action is not null ? await planner.PlanActionAsync(Action, cancel)
             : Answers.Ok(await planner.PlanChangeAsync(new(warnings, TopologyDiff.Compute(held.Topology, draft)), draft, true, cancel));
-        Refuse(plan.Error?.Message);
-        return plan.Value!;
+        return plan.Value ?? throw new AgentException("Nothing was changed. " + plan.Error!.Message);
     }
 
     private async Task<RevisionEnvelope> RollOutAsync(
@@ -104,7 +112,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         var next = commit.Sign(draft);
         var before = ClusterView.Of(status);
         var rollout = new ServiceWatch(before, plan, next.Number).IsNeeded ? Rollout : null;
-        rollout?.Start(RolloutStart.Of(next, held.Topology, status, plan, Action));
+        rollout?.Start(RolloutStart.Of(next, held.Topology, status, plan, Action) with { IsFinal = IsFinal });
 
         var (stored, late) = commit.Commit(next, draft);
         if (Action is null)

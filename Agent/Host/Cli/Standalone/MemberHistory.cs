@@ -19,15 +19,14 @@ internal sealed class MemberHistory(StateDirectory state, JoinSecret held, Membe
     public ClusterTopology? Ancestor(long number) =>
         held.Revision.Lineage?.Ancestors.Where(one => one.Number == number).Select(one => Find(one.Hash)).LastOrDefault();
 
-    /// <param name="named">The revision to restore, unless it is the previous one.</param>
-    public IEnumerable<Sentence> RollbackWarnings(long? named)
+    /// <summary>The newest earlier revision that was not undone for harm; null: no member that answers has it.</summary>
+    public RevisionEnvelope? LastHarmless()
     {
-        var reports = members.Reports([.. held.Topology.Nodes.Select(node => node.Name)]);
-        if (reports.Count == 0)
-            return [];
-        var status = members.WithEvents(MemberStatus.Of(held.Topology, reports), Members.HistoryVerb);
-        return RollbackTarget.Warnings(named ?? held.Revision.Number - 1, status.RecentEvents);
+        var events = Events();
+        return NewestFirst().Skip(1).FirstOrDefault(revision => !RollbackTarget.Warnings(revision.Number, events).Any());
     }
+
+    public IEnumerable<Sentence> RollbackWarnings(long revision) => RollbackTarget.Warnings(revision, Events());
 
     /// <summary>Against a file that would undo what was changed since its export.</summary>
     public IReadOnlyList<string> Objections(TopologyFile? file, FileBases bases, IReadOnlyList<TopologyChange> planned, bool isStrict)
@@ -36,11 +35,11 @@ internal sealed class MemberHistory(StateDirectory state, JoinSecret held, Membe
         if (file?.Stamp is not { } export || planned.Count == 0)
             return [];
         var objections = Undone(export, bases.Of(file) ?? export, planned);
-        if (objections is [] || !isStrict)
+        if (objections is [])
             return objections;
         if (!export.NamesContent && Find(export.Hash) is { } exported)
             export = AppliedFile.ContentOf(exported);
-        return StaleFile.UnlessRestore(objections, file, export);
+        return StaleFile.NeedingConsent(objections, file, export, isStrict);
     }
 
     private IReadOnlyList<string> Undone(ExportStamp export, ExportStamp seen, IReadOnlyList<TopologyChange> planned)
@@ -53,12 +52,18 @@ internal sealed class MemberHistory(StateDirectory state, JoinSecret held, Membe
             var topology = CanonicalJson.ReadStored(revision.Document);
             if (!revision.Hash.StartsWith(seen.Hash, StringComparison.Ordinal) && AppliedFile.ContentOf(topology) != export)
                 continue;
-            var undone = StaleFile.Undone([.. TopologyDiff.Compute(topology, held.Topology)], planned, byOthers: true);
+            var undone = UndoneChanges.Of(TopologyDiff.Compute(topology, held.Topology), planned, byOthers: true);
             return StaleFile.Objections(revision.Number, held.Revision.Number, undone, revisions: []);
         }
 
         var isOfAnotherCluster = oldest == 1 || seen.Revision >= oldest;
         return isOfAnotherCluster ? [] : [StaleFile.TooOld];
+    }
+
+    private IReadOnlyList<ClusterEvent> Events()
+    {
+        var reports = members.Reports([.. held.Topology.Nodes.Select(node => node.Name)]);
+        return reports.Count == 0 ? [] : members.WithEvents(MemberStatus.Of(held.Topology, reports), Members.HistoryVerb).RecentEvents;
     }
 
     private IEnumerable<RevisionEnvelope> NewestFirst()

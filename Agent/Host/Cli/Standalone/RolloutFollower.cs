@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Peers.Relay;
@@ -15,8 +14,8 @@ namespace ClusterPortal.Agent.Host.Cli.Standalone;
 
 /// <summary>Has the local agent run a rollout, and tells the operator its result.</summary>
 /// <param name="seconds">The user's limit for the wait, if any.</param>
-/// <param name="isStrict">A loss that cannot be undone fails the command too.</param>
-internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool isStrict, TimeProvider time) : IDisposable
+/// <param name="isStrict">A member that the change may have cut off fails the command too.</param>
+internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool isStrict, TimeProvider time)
 {
     private const string ActionFailed = "The action has failed. Do not switch its machine off.";
 
@@ -27,14 +26,14 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
 
     private ControlRequest _request = new(RolloutDriver.Verb);
     private RolloutProgress _progress = RolloutProgress.Initial;
-    private PosixSignalRegistration? _interrupt;
+    private bool _hasTimedOut;
 
     /// <value>The change is a step of an action, which goes on. A problem of this moment may be gone at its end.</value>
     public bool IsStepOfAction { get; init; }
 
     public static IEnumerable<string> NewProblems(IEnumerable<string> reasons) => reasons.Select(reason => "New problem: " + reason);
 
-    /// <summary>Called before the commit, so that no revision is ever unwatched. From now on, Ctrl-C keeps the change.</summary>
+    /// <summary>Called before the commit, so that no revision is ever unwatched. The watch outlasts this process.</summary>
     public void Start(RolloutStart start)
     {
         _request = _request with { Target = start.Hash };
@@ -43,7 +42,6 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         if (!TryAsk(starting))
             throw new AgentException("Nothing was changed, because this node's agent did not begin to watch the change. Try again.");
         RolloutDeputy.Appoint(Members.ThroughAgent(state.Path), state.ReadIdentity()!.Node, start, json);
-        _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => TryAsk(_request with { Step = RolloutDriver.KeepStep }));
     }
 
     /// <param name="mayCutOff">The change gives a member other heartbeat addresses.</param>
@@ -55,8 +53,6 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         return (_progress.Phase == RolloutPhase.Confirmed, Conclude(revision, mayCutOff));
     }
 
-    public void Dispose() => _interrupt?.Dispose();
-
     private async Task WaitAsync(CancellationToken cancel)
     {
         var began = time.GetTimestamp();
@@ -65,10 +61,12 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
         while (time.GetElapsedTime(heardAt) < LongestSilence)
         {
             var age = time.GetElapsedTime(began);
-            var request = age.TotalSeconds >= seconds ? _request with { Step = RolloutDriver.KeepStep } : _request;
-            if (TryAsk(request) && _progress.Phase != RolloutPhase.Committing)
+            if (TryAsk(_request) && _progress.Phase != RolloutPhase.Committing)
                 heardAt = time.GetTimestamp();
             if (_progress is { IsOver: true } or { IsUndecided: true, MissesMember: true })
+                return;
+            _hasTimedOut = _progress.IsUndecided && age.TotalSeconds >= seconds;
+            if (_hasTimedOut)
                 return;
             if (!hasSaid && age > Confirmation.QuietFor)
             {
@@ -83,10 +81,10 @@ internal sealed class RolloutFollower(StateDirectory state, int? seconds, bool i
     private string[] Conclude(long revision, bool mayCutOff)
     {
         var reasons = _progress.Reasons;
-        if (_progress.Phase == RolloutPhase.Kept && seconds is { } limit)
-            throw Confirmation.TimedOut(limit, reasons);
+        if (_hasTimedOut && seconds is { } limit)
+            throw Confirmation.TimedOut(limit, [.. reasons, "The agent goes on watching it, and rolls it back if a service ends."]);
         if (_progress.Phase == RolloutPhase.Irreversible)
-            return Lasting(RolloutWords.Loss(revision, _progress));
+            throw new CliException(ExitCode.Failed, RolloutWords.Loss(revision, _progress)) { Details = reasons };
         if (RolloutWords.HasLostService(_progress))
         {
             throw new CliException(ExitCode.Failed, RolloutWords.Loss(revision, _progress))

@@ -17,7 +17,6 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
 {
     public const string Verb = "rollout";
     public const string StartStep = "start";
-    public const string KeepStep = "keep";
 
     /// <summary>Finished rollouts stay until then, so that their commands can read the result.</summary>
     private const int MostRemembered = 16;
@@ -46,8 +45,6 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
                 Begin(JsonSerializer.Deserialize(request.Command ?? "", RolloutJson.Default.RolloutStart)!, RolloutProgress.Initial);
             if (!_runs.TryGetValue(request.Target ?? "", out var run))
                 return new ControlResponse(Ok: false, Error: "The agent has no such rollout.");
-            if (request.Step == KeepStep)
-                run.IsKept = true;
             return new ControlResponse(Ok: true, JsonSerializer.Serialize(run.Progress, RolloutJson.Default.RolloutProgress));
         }
     }
@@ -128,8 +125,6 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
         // The member's steps block instead of awaiting, so they stay on this thread. The clock is one that nobody can set.
         while (!rollout.Progress.IsOver && !_isDisposed)
         {
-            if (run.IsKept)
-                rollout.KeepAsync().GetAwaiter().GetResult();
             var isDue = rollout.AdvanceAsync(DateTimeOffset.UnixEpoch + time.GetElapsedTime(began)).GetAwaiter().GetResult();
             run.Progress = rollout.Progress;
             if (!isDue)
@@ -150,7 +145,5 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
     private sealed class Run
     {
         public required RolloutProgress Progress { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-        public bool IsKept { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
     }
 }

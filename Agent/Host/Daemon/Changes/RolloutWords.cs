@@ -12,7 +12,7 @@ internal static class RolloutWords
 
     public static string Loss(long revision, RolloutProgress progress) => Confirmation.Line(ServiceResult.Lost) + progress.Phase switch
     {
-        RolloutPhase.Irreversible => " A change of the members is not rolled back.",
+        RolloutPhase.Irreversible => " A rollback or a change of the members is not rolled back.",
         RolloutPhase.Undoing => $" Revision {revision} may not be rolled back yet. See status.",
         RolloutPhase.UndoFailed => $" Revision {revision} could not be rolled back.",
         RolloutPhase.Recovered => $" Revision {progress.Rollback} has rolled the change back, and service has returned.",

@@ -21,12 +21,11 @@ options:
     required: true
   allow:
     description:
-      - The worst effect that is accepted. An interruption is a restart or a move.
-      - Only C(stop) undoes edits that were made in other ways since this module last ran.
+      - The worst effect that is accepted. By default, restarts and moves.
+      - C(none) and C(interruption) also refuse to undo edits that were made in other ways since this module last ran.
       - Drains, maintenance and a node's time out of service are kept, unless the topology sets those fields.
     type: str
     choices: [none, interruption, stop]
-    default: interruption
   trial:
     description: Roll a change out node by node, and roll it back if it causes a failure.
     type: bool
@@ -59,9 +58,12 @@ rc:
   returned: if the CLI fails
 """
 
+REFUSED = 7
+
 
 def run(module: AnsibleModule, *words: str) -> Tuple[int, str, str]:
-    command = [module.get_bin_path("clusterportal", required=True), *words, "--file", "-", "--allow", module.params["allow"]]
+    allow = ["--allow", module.params["allow"]] if module.params["allow"] else []
+    command = [module.get_bin_path("clusterportal", required=True), *words, "--file", "-", *allow]
     # The CLI remembers what it last applied by the file's path, which for standard input depends on the directory.
     code, output, errors = module.run_command(command, data=module.params["content"], cwd="/", expand_user_and_vars=False)
     return code, output, errors.strip()
@@ -76,7 +78,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "content": {"type": "raw", "required": True, "no_log": True},
-            "allow": {"type": "str", "choices": ["none", "interruption", "stop"], "default": "interruption"},
+            "allow": {"type": "str", "choices": ["none", "interruption", "stop"]},
             "trial": {"type": "bool", "default": False},
             "reason": {"type": "str", "default": "Ansible"},
             "timeout": {"type": "int", "default": 900},
@@ -90,6 +92,11 @@ def main() -> None:
     code, output, errors = run(module, "plan", "--output", "json")
     result: Dict[str, Any] = {"plan": json.loads(output)} if output else {}
     changed = code == 0 and bool(result["plan"]["changes"])
+    if changed and not module.params["allow"]:
+        # Without --allow, plan only shows a stop, and check mode runs no apply that would refuse it.
+        stops = [impact["message"] for impact in result["plan"]["impacts"] if impact["effect"] in ("stop", "fence")]
+        if stops:
+            module.fail_json(msg=" ".join([*stops, "To accept that, set allow: stop."]), rc=REFUSED, **result)
     if changed and module._diff:
         code, output, errors = run(module, "plan")
         result["diff"] = {"prepared": output}
