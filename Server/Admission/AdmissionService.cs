@@ -21,7 +21,7 @@ namespace ClusterPortal.Server.Admission;
 public sealed partial class AdmissionService(
     ClusterTurns turns, PlanService plans, TopologyService topologies, TrialService trials, ActionService actions, DrillService drills,
     OperationRunner runner, RevisionStore revisions, ClusterLoader loader, LiveClusters live, TimeProvider time,
-    Situations situations, ILogger<AdmissionService> log)
+    Situations situations, ChangeWatch watch, ILogger<AdmissionService> log)
 {
     /// <summary>A caller who limits the impact is refused after this time without a turn.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(90);
@@ -32,7 +32,7 @@ public sealed partial class AdmissionService(
     private static readonly TimeSpan LongestRollback = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Gives all nodes a new revision at once.</summary>
+    /// <summary>Gives all nodes a new revision at once, and has it watched afterwards.</summary>
     public Task<Admitted<RevisionInfo>> SaveAsync(TopologyEdit edit, Consent consent, CancellationToken cancellationToken) =>
         ChangeAsync(edit, consent, () => topologies.SaveAsync(edit, cancellationToken), cancellationToken);
 
@@ -108,12 +108,27 @@ public sealed partial class AdmissionService(
             return new(new(null, outdated), Outlook.Harmless);
         // The nodes' checks can take seconds, and do not depend on other requests.
         var review = consent.AllowsAll ? DraftReview.None : await plans.For(cluster).ReviewAsync(draft, cancellationToken);
-        return await AdmitAsync(edit.Cluster, consent,
+        var (before, status) = (cluster.Head, cluster.Snapshots.Now);
+        var admitted = await AdmitAsync(edit.Cluster, consent,
             (there, cancel) => there.Head.ETag == edit.ETag
                 ? plans.For(there).OutlookAsync(draft, review, cancel)
                 : Task.FromResult(Outlook.Harmless), // the save answers that it is outdated
-            _ => save(), cancellationToken);
+            there =>
+            {
+                (before, status) = (there.Head, there.Snapshots.Now);
+                return save();
+            }, cancellationToken);
+        var after = cluster.Head;
+        var isNew = admitted.Answer.Value is RevisionInfo saved && saved.Number == after.Revision.Number && after.ETag != before.ETag;
+        if (isNew && before.Trial is null && admitted.Outlook is { } outlook && MayBeUndone(edit, consent, outlook))
+            watch.Begin(new(before, after, edit.By.Name, status, outlook, review.Problems));
+        return admitted;
     }
+
+    /// <summary>Not a rollback, nor a consented stop: after a false alarm, its undo would start what must stay off.</summary>
+    private static bool MayBeUndone(TopologyEdit edit, Consent consent, Outlook outlook) =>
+        edit.Restores is null && consent is { Allow: not Allowance.Stop, NamedStop: null }
+        && Allowance.NeededFor(outlook.Impacts) != Allowance.Stop;
 
     private async Task<Admitted<T>> AdmitAsync<T>(
         string name, Consent consent, Func<LiveCluster, CancellationToken, Task<Outlook>> predict,

@@ -11,7 +11,8 @@ public sealed partial class RollbackAlert(
 {
     private const string Kind = "rollback";
 
-    public async Task SendAsync(Guid clusterId, ClusterOperation rollout, string harm)
+    /// <param name="page">The page of the cluster that shows the rollback.</param>
+    public async Task SendAsync(Guid clusterId, ClusterOperation rollout, string harm, string page = "/operations")
     {
         var now = time.GetUtcNow();
         if (live.Find(clusterId) is not { Head: var head } cluster)
@@ -24,7 +25,7 @@ public sealed partial class RollbackAlert(
         {
             Cause = own.Translate(cluster.Redactor.Clean(harm)),
             Remedy = own.Say($"Correct the change, and apply it again."),
-            Link = own.Link(head.Name) + "/operations",
+            Link = own.Link(head.Name) + page,
         });
         try
         {

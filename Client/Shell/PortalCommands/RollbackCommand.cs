@@ -3,15 +3,12 @@ using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.PortalCommands;
 
 internal static class RollbackCommand
 {
-    private const int MostSkipped = 20;
-
     public static async Task RunAsync(Session session, long? revision)
     {
         var path = await session.ClusterAsync();
@@ -54,17 +51,16 @@ internal static class RollbackCommand
 
         await VoterChange.AwaitAsync(session, path, (long?)saved.Json["number"] ?? 0, forecast?.Plan.Changes ?? []);
         TopologyCommands.Report(session, name, saved.ETag == current.ETag ? "unchanged" : "changed", saved.Json["number"]);
-        await service.ConfirmAsync(forecast?.Plan, (long?)saved.Json["number"] ?? 0);
+        await service.ConfirmAsync(forecast?.Plan, (long?)saved.Json["number"] ?? 0, mayBeUndone: false);
     }
 
     /// <summary>The newest earlier revision that was not undone for harm.</summary>
     private static async Task<long> LastHarmlessAsync(Session session, string path, PortalAnswer current)
     {
-        var revisions = await session.Portal.GetAsync($"{path}/revisions?before={current.Json["revision"]}&limit={MostSkipped}");
-        var rollbacks = await session.Portal.GetAsync($"{path}/events?kind={EventKind.RevisionRolledBack}&limit={MostSkipped}");
-        var harmful = (rollbacks["events"]?.AsArray() ?? []).Select(one => $"{one?["data"]?["revision"]}").ToList();
-        var earlier = revisions.AsArray().ToList();
-        var target = earlier.Find(one => !harmful.Contains($"{one?["number"]}", StringComparer.Ordinal));
+        var harmful = await RolledBackRevisions.ReadAsync(session, path);
+        var query = PortalRequest.Query(("before", $"{current.Json["revision"]}"), ("limit", harmful.Count + 1));
+        var earlier = (await session.Portal.GetAsync($"{path}/revisions{query}")).AsArray().ToList();
+        var target = earlier.Find(one => !harmful.Contains((long?)one?["number"] ?? 0));
         var number = (long?)target?["number"] ?? throw new CliException(ExitCode.NotFound, "The cluster has no earlier revision.");
         if (target != earlier[0])
             Terminal.Note(ChangeVerbs.SkipNote(number));

@@ -129,7 +129,8 @@ internal static class TopologyCommands
         bases?.Applied(change.File, ExportStamp.Parse(saved.ETag));
         await VoterChange.AwaitAsync(session, path, (long?)saved.Json["number"] ?? 0, change.Forecast.Plan.Changes);
         Report(session, change.Cluster, "changed", saved.Json["number"]);
-        await service.ConfirmAsync(forecast.Plan, (long?)saved.Json["number"] ?? 0);
+        var mayBeUndone = !session.Approval.AllowsAll && Allowance.NeededFor(forecast.Plan.Impacts) != Allowance.Stop;
+        await service.ConfirmAsync(forecast.Plan, (long?)saved.Json["number"] ?? 0, mayBeUndone);
     }
 
     private static PortalRequest Save(Session session, Change change, HttpMethod method, string path) => new(method, path)

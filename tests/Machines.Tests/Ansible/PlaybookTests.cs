@@ -71,7 +71,8 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
     private void Patching_stops_if_the_service_does_not_start_elsewhere(Services.Client client)
     {
         var boots = Boots();
-        _lab.Run(Portal, """clusterportal edit --add '/groups/web/resources={"kind":"systemd","name":"app","unit":"only-lb2"}'""");
+        _lab.Run(Portal, """clusterportal edit --add '/groups/web/resources={"kind":"systemd","name":"app","unit":"only-lb2"}' """
+            + "--allow stop --no-wait");
         _lab.Until(() => _lab.Try(Lb2, "systemctl is-active only-lb2") is not null, "the new resource has not started");
         Assert.Contains("The service did not move off lb2", Play(2, "patch", "--limit", "lb2", "-e", "clusterportal_always_reboot=true"));
         _lab.Until(() => _lab.Try(Lb2, "systemctl is-active only-lb2") is not null, "the group has not returned");

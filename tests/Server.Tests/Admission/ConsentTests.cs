@@ -49,7 +49,7 @@ public sealed class ConsentTests(PortalFixture portal) : PlayedCluster(portal)
     {
         var file = User.Write("c.json", CanonicalJson.Write(Topology with { VirtualServices = [] }));
 
-        await User.FailsAsync(7, "give --allow stop", "apply", "-f", file);
+        Assert.Contains("give --allow stop", (await User.RunAsync(7, ["apply", "-f", file])).Errors, StringComparison.Ordinal);
         Assert.Equal(1, Revision);
         await User.OkAsync("apply", "-f", file, "--allow", "stop", "--no-wait");
         Assert.Equal(2, Revision);

@@ -121,7 +121,9 @@ public sealed class RealChangeSoak(ITestOutputHelper output) : IAsyncLifetime, I
         var (served, watch) = (await ServedAsync(), Stopwatch.StartNew());
         var stops = Programs().Where(p => served.Contains(p.Is())).ToDictionary(p => p, p => _real.Stops(p.Is()));
         await using var clients = new RealClients(_cluster.Network.Host(4), Vips().Where(served.Contains));
-        using var running = _user.Start(command);
+        // Drawn changes stop services on purpose, and a plain mistake is to stay until the administrator takes it back.
+        var isPlain = command[0] is "apply" or "rollback" && !command.Contains("--trial", StringComparer.Ordinal);
+        using var running = _user.Start([.. command, "--allow", "stop", .. isPlain ? ["--no-wait"] : Array.Empty<string>()]);
         var outcome = await running.EndAsync();
         var tookMs = watch.ElapsedMilliseconds;
         await (settles ? SettledAsync() : Wait.UntilAsync(() => watch.ElapsedMilliseconds > tookMs + 3_000));
