@@ -182,6 +182,7 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.Contains("--allow stop", Pair.Command(1, "edit --set /groups/vip/disabled=true", exitCode: 7));
         Pair.Command(1, "stop vip");
         Pair.Until(() => !Pair.Holds(1) && !Pair.Holds(2), "the VIP stays");
+        File.AppendAllText(Pair.PathOf("now.yaml"), "description: edited");
         Assert.Contains("\"impacts\"", Pair.Command(1, $"plan --check -o json -f {Pair.PathOf("now.yaml")}", exitCode: 10));
         Pair.Command(2, "start vip");
         Pair.Until(() => Pair.Session(requests: 1, timeoutMs: 200) > 0, "the VIP does not return");
