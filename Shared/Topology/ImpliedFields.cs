@@ -119,6 +119,6 @@ internal static class ImpliedFields
 
     private static bool HasEffect(CheckUse use) => !FieldEffects.Check.Misleading(use).Any();
 
-    private static IEnumerable<JsonElement> Entries(JsonElement parent, string list) =>
-        parent.TryGetProperty(list, out var entries) ? entries.EnumerateArray() : [];
+    private static List<JsonElement> Entries(JsonElement parent, string list) =>
+        parent.TryGetProperty(list, out var entries) ? [.. entries.EnumerateArray()] : [];
 }

@@ -33,7 +33,7 @@ internal static class SinceFlag
         if (TimeOnly.TryParseExact(text, TimesOfDay, CultureInfo.InvariantCulture, DateTimeStyles.None, out var timeOfDay))
         {
             var today = now.LocalDateTime.Date + timeOfDay.ToTimeSpan();
-            return today <= now.LocalDateTime ? today : today.AddDays(-1);
+            return new DateTimeOffset(today <= now.LocalDateTime ? today : today.AddDays(-1));
         }
 
         if (text.EndsWith('d') && int.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var days))
