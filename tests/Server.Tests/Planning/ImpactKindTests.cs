@@ -98,7 +98,8 @@ public sealed class ImpactKindTests
 
         var fewer = Sample with { VirtualServices = [http with { RealServers = [http.RealServers[0]], DrainSeconds = drain }] };
         Assert.Equal(expected, Effects(Predict(status, fewer).Impacts));
-        Assert.Null(new Consent(Allowance.None).Refusal(Predict(status, fewer)));
+        Assert.Null(new Consent().Refusal(Predict(status, fewer)));
+        Assert.Equal(expected.Length == 0, new Consent(Allowance.None).Refusal(Predict(status, fewer)) is null);
         var notes = Drains.Notes(new TableChange(ClusterView.Of(status), Sample, fewer).Hurt(_ => null), fewer);
         Assert.Equal(drain is null, notes.Any(note => note.Contains("is drained for up to 300 s", StringComparison.Ordinal)));
     }
