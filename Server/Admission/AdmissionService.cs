@@ -46,19 +46,20 @@ public sealed partial class AdmissionService(
         var (request, unused) = ActionInput.Of(given, live.Find(cluster)?.Head.Topology);
         if (consent is { Allow: null, Accept: null })
             consent = new(ActionDefaults.AllowanceOf(request.Kind));
+        var outlook = Outlook.Harmless;
         if (request.Kind is OperationKind.RunCheck or OperationKind.SelfTest)
             return new(consent.Mistake is { } mistake ? new(null, mistake) : await StartAsync(), Outlook.Harmless); // they only look
 
         // Other actions may wait for their obstacle to end, but out-of-service would stop halfway.
         var needsClearWay = consent.LimitsEffects || request.Kind == OperationKind.OutOfService;
-        return await AdmitAsync(cluster, consent, (there, cancel) => ActionOutlookAsync(there, request, cancel),
+        return await AdmitAsync(cluster, consent, async (there, cancel) => outlook = await ActionOutlookAsync(there, request, cancel),
             async _ => needsClearWay && actions.ObstacleTo(cluster, request) is { } obstacle
                 ? Answers.Not<ClusterOperation>(Codes.Conflict, obstacle)
                 : await StartAsync(),
             cancellationToken);
 
         async Task<Answer<ClusterOperation>> StartAsync() =>
-            (await actions.StartAsync(actor, cluster, request, consent.LimitsEffects, cancellationToken))
+            (await actions.StartAsync(actor, cluster, request, consent, outlook.Impacts, cancellationToken))
             .As(started => started with { Findings = [.. unused.Select(warning => warning.Message), .. started.Findings] });
     }
 

@@ -128,7 +128,7 @@ public static class ActionsApi
     /// </param>
     /// <param name="Group">For move, release, restart and cleanup.</param>
     /// <param name="Target">The destination of move, or the node for fence and confirm-fenced.</param>
-    /// <param name="Service">For drain, undrain, run-check and self-test: the virtual service.</param>
+    /// <param name="Service">For drain, undrain, run-check and self-test: the virtual service. Default: the only one.</param>
     /// <param name="RealServer">For drain, undrain, run-check and self-test: its name, node, address or address:port.</param>
     /// <param name="Why">The reason, for the history and the audit log.</param>
     public sealed record ActionRequest(

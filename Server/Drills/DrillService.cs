@@ -59,6 +59,10 @@ public sealed class DrillService(
         {
             await CutAsync(run, touched, [], seconds: 0, CancellationToken.None);
         }
+
+        var surprises = run.Now.Drill.Where(step => step.AsPredicted != true).Select(step => step.Name).ToList();
+        if (surprises.Count > 0)
+            throw new OperationFailedException($"The cluster did not behave as predicted in these steps: {string.Join(", ", surprises)}.");
     }
 
     /// <summary>Tells every node that the drill touches whom it no longer hears; nobody: everything is as before.</summary>

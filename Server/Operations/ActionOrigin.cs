@@ -22,6 +22,9 @@ internal sealed record ActionOrigin(
     /// <value>Null: the action has no undo, or a portal before 0.7.0 has begun it.</value>
     public Reserves? Reserves { get; init; }
 
+    /// <value>See <see cref="StopGuard.Guarded"/>. Null: a portal before 0.8.0 has begun the action.</value>
+    public IReadOnlyList<string>? Guarded { get; init; }
+
     public static ActionOrigin Of(OperationRequest request, ClusterStatus status)
     {
         var view = ClusterView.Of(status);
@@ -47,7 +50,7 @@ internal sealed record ActionOrigin(
             RecentEvents = [.. now.RecentEvents.Where(e => e.Id <= NewestEvent)],
             Operations = [.. now.Operations.Where(other => other.StartedAt < operation.StartedAt)],
         };
-        var plan = new ActionPlanner(Request, before) { Reserves = Reserves, Leaving = Leaving }.Plan().Value;
+        var plan = new ActionPlanner(Request, before) { Reserves = Reserves, Leaving = Leaving, HasBegun = true }.Plan().Value;
         if (plan is null || Leaving.Count == 0 || Request.Kind != OperationKind.Standby)
             return plan;
 

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
@@ -22,26 +23,28 @@ public sealed class ActionService(
 
     /// <summary>It returns once the change is saved or the agents have the command, so that the next request cannot overtake it.</summary>
     internal async Task<Answer<ClusterOperation>> StartAsync(
-        Actor actor, string cluster, OperationRequest request, bool isStrict, CancellationToken cancellationToken)
+        Actor actor, string cluster, OperationRequest request, Consent consent, IReadOnlyList<Impact> predicted,
+        CancellationToken cancellationToken)
     {
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<ClusterOperation>(cluster);
         if (request.Kind == OperationKind.RotateKeys)
             return await keys.StartAsync(actor, there, request.Why, cancellationToken);
         if (CutOverService.Handles(request.Kind))
-            return await cutOver.StartAsync(actor, there, request, isStrict, cancellationToken);
+            return await cutOver.StartAsync(actor, there, request, consent.LimitsEffects, cancellationToken);
         var before = there.Snapshots.Now.WithoutWatch();
         var planned = new ActionPlanner(request, before).Plan();
         if (planned.Error is { } error)
             return new(null, error);
-        var plan = planned.Value!;
+        var guarded = StopGuard.Guarded(before, consent.Allow, predicted);
+        var plan = StopGuard.Around(planned.Value!, guarded);
         events.Say(there.Head.Id, EventKind.OperatorAction, EventSeverity.Info,
             ("verb", request.Kind), ("target", request.Target ?? request.Node ?? plan.Subject), ("group", request.Group ?? ""), ("by", actor.Name));
         var start = new OperationStart(there.Head.Id, request.Kind, Sentence.Verbatim(plan.Subject), actor.Name, request.Why)
         {
             Nodes = plan.Nodes,
             Request = plan.Command is null ? null : request with { Why = "" },
-            Context = StoredJson.Write(ActionOrigin.Of(request, before)),
+            Context = StoredJson.Write(ActionOrigin.Of(request, before) with { Guarded = guarded }),
         };
         var passedOn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var started = await runner.StartAsync(start, async run =>
@@ -88,7 +91,7 @@ public sealed class ActionService(
         while (time.GetElapsedTime(began) < AgentsReturnWithin)
         {
             if (origin.TryPlanAgain(cluster.Snapshots.Now, run.Now) is { } plan)
-                return plan;
+                return StopGuard.Around(plan, origin.Guarded ?? []);
             await run.PauseAsync(Rollout.LookEvery);
         }
 

@@ -18,15 +18,22 @@ public sealed class NodeSilences(SilenceService silences, AlertStore alerts, Tim
         // A real server without an agent needs no silence, because a drained server raises no alert.
         if (run.Now.Kind == OperationKind.OutOfService && cluster.Head.Topology.Nodes.Any(node => node.Name == run.Now.Subject))
             await StartAsync(run, cluster.Head);
+        var hasFailed = false;
         try
         {
             await follow();
         }
+        catch (OperationFailedException)
+        {
+            hasFailed = true;
+            throw;
+        }
         finally
         {
-            // The silence also ends after a failure, because a node that does not come back is worth an alert.
-            if (run.Now.Kind is OperationKind.InService or OperationKind.OutOfService)
-                await EndIfInServiceAsync(run, cluster.Head);
+            // The silence also ends after a failure, because a node that still serves, or does not come back, is worth an alert.
+            var isInService = ServiceEdits.RecordOf(cluster.Head.Topology, run.Now.Subject) is null;
+            if (run.Now.Kind is OperationKind.InService or OperationKind.OutOfService && (hasFailed || isInService))
+                await EndAsync(run, cluster.Head);
         }
     }
 
@@ -49,11 +56,9 @@ public sealed class NodeSilences(SilenceService silences, AlertStore alerts, Tim
     private static Sentence Announcement(string node) =>
         $"The alerts of {node} are silenced until it returns, for at most {ActionDefaults.SilenceMinutes} minutes.";
 
-    private async Task EndIfInServiceAsync(OperationRun run, ClusterHead cluster)
+    private async Task EndAsync(OperationRun run, ClusterHead cluster)
     {
         var node = run.Now.Subject;
-        if (ServiceEdits.RecordOf(cluster.Topology, node) is not null)
-            return;
 
         // The findings are read after the action's end, when an undone or withdrawn one has no silence any more.
         var announcement = Announcement(node).ToString();

@@ -53,15 +53,6 @@ internal sealed class PortalAction(
         run.Find(step.Findings(end));
         if (step.Stopped(end).ToList() is [_, ..] stopped)
             run.Tell(operation => operation with { StoppedGroups = stopped });
-        TellShortfall(step.Shortfall(end));
-    }
-
-    private void TellShortfall(Sentence? shortfall)
-    {
-        if (shortfall is null)
-            return;
-        run.Find([shortfall]);
-        run.Tell(operation => operation with { Shortfall = Sentence.Text(shortfall) });
     }
 
     public async Task BeginAsync(ActionPlan step, bool isUndo)
@@ -97,7 +88,8 @@ internal sealed class PortalAction(
 
         if (errors.Count > 0)
             throw new OperationFailedException(Sentence.Join(errors));
-        TellShortfall(plan.ShortfallOfAnswers(answers));
+        if (plan.FailureOfAnswers(answers) is { } found)
+            throw new OperationFailedException(found);
     }
 
     /// <summary>A small change fits any document: when someone else was first it is made to theirs.</summary>

@@ -123,7 +123,7 @@ public sealed record CommandResult(bool Ok, string? Error = null, IReadOnlyList<
     /// <value>For describe-agent.</value>
     public AgentDescription? Description { get; init; }
 
-    /// <value>For run-check and self-test: the real servers that fail, as address:port. They need not make the command fail.</value>
+    /// <value>For run-check and self-test: the real servers that fail, as address:port. They make the action fail.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? FailedServers { get; init; }
 

@@ -45,10 +45,10 @@ public sealed record ClusterOperation
         init => Findings = KeyedText.Link(Findings, value);
     }
 
-    /// <value>The groups that stay stopped although the action has succeeded, because no node may run them. Null: none.</value>
+    /// <value>The groups that stay stopped with the caller's consent, because no node may run them. Null: none.</value>
     public IReadOnlyList<string>? StoppedGroups { get; init; }
 
-    /// <value>The request was carried out, but has not met its purpose: the state that was reached instead. Null: it has.</value>
+    /// <value>Only in operations of 0.7.0: the state that was reached instead of the purpose. Such an action now fails.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Shortfall { get; init; }
 

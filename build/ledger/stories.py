@@ -59,7 +59,7 @@ def old_image_of_the_primary_is_restored(admin: Administrator, primary: str, *_:
     with blackout(admin, primary):
         host.copy_disk(host.disk, image)
     admin.recover()
-    admin.must(primary, f"clusterportal-agent move database {primary} && clusterportal-agent move database")
+    admin.must(primary, f"clusterportal-agent move database {primary} && clusterportal-agent release database")
     admin.await_writes(150)
     with blackout(admin, primary):
         host.copy_disk(image, host.disk)

@@ -160,7 +160,7 @@ public sealed class AgentHubTests(PortalFixture portal)
     }
 
     [Fact]
-    public async Task A_check_that_finds_a_server_down_succeeds_and_names_it_last()
+    public async Task A_check_that_finds_a_server_down_fails_and_names_it()
     {
         await portal.CreateAsync(Samples.Topology(_cluster));
         await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
@@ -171,7 +171,7 @@ public sealed class AgentHubTests(PortalFixture portal)
         var started = await portal.ActAsync(_cluster, OperationKind.RunCheck, new { service = "http", node = "lb1" });
 
         var ended = await portal.EndedAsync(_cluster, started);
-        Assert.Equal((OperationState.Done, "The health check of 192.0.2.22:80 fails on lb1."), (ended.State, ended.Shortfall));
+        Assert.Equal((OperationState.Failed, "The health check of 192.0.2.22:80 fails on lb1."), (ended.State, ended.Error));
     }
 
     [Fact]

@@ -7,6 +7,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
@@ -21,14 +22,14 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     private readonly string _state = parsed.GetRequiredValue(Flags.StateDirectory);
     private readonly Approval _approval = Approval.Of(parsed, cancel);
 
-    /// <value>What the action has turned out to concern, such as this node.</value>
+    /// <summary>Null: the local agent does not follow the action.</summary>
+    private ActionFollower? _agent;
+
+    /// <value>What the action has turned out to concern, such as this node. Null: it has not begun.</value>
     public string? Subject { get; private set; }
 
     /// <value>Null: none was made.</value>
     public ShownPlan? Plan { get; private set; }
-
-    /// <inheritdoc cref="ActionPlan.Shortfall"/>
-    public Sentence? Shortfall { get; private set; }
 
     private bool IsDryRun => parsed.GetValue(Flags.DryRun);
 
@@ -46,8 +47,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         if (Look(isNeeded: NeedsPlan || IsFollowed(request) || ForLocalAgent(request, self: null) is null) is not var (before, self))
         {
             ControlCommands.Print(_state, ForLocalAgent(request, self: null)!);
-            if (Waits && request.Kind is OperationKind.Standby or OperationKind.Move)
-                Terminal.Note("The running agent does not report the progress. status shows the result.");
+            if (Waits)
+                throw new AgentException("The request is in force, but its result is unknown: the agent does not report. See status.");
             return;
         }
 
@@ -55,24 +56,41 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         var watch = new ActionWatch(_state, self, before, time, cancel)
         {
             Seconds = parsed.GetValue(Flags.Timeout),
+            Note = Terminal.Note,
             Commit = step => CommitAsync(request, step, hasShownPlan: true),
             CommitUndo = CommitUndo,
         };
+        var local = ForLocalAgent(request, self);
+        var planned = new ActionPlanner(request, before.Status) { LocalNode = self }.Plan();
+        if (planned.Error is { } error && !(local is not null && AgentDecides(request.Kind)))
+            throw error.Code == Codes.Conflict ? new CliException(ExitCode.Conflict, error.Message) : new AgentException(error.Message);
         if (OperationRequest.HasPlan(request.Kind) && !ActionVerb.MakesRevision(request.Kind)
             && !await ApproveAsync(request, before.Status))
             return;
-        if (ForLocalAgent(request, self) is not { } local)
-        {
-            await CarryOutAsync(request, before.Status, watch);
-            return;
-        }
-
-        await TellAgentAsync(request, local, watch);
-        Subject = request.Node ?? request.Group ?? request.Target;
-        Shortfall = new ActionPlanner(request, before.Status).Plan().Value?.Shortfall(before.Status);
-        if (Shortfall is not null)
-            Terminal.Line($"{request.Kind} {Subject}: {Shortfall}");
+        _agent = HandToAgent(request, before);
+        if (local is null)
+            await CarryOutAsync(request, planned.Value!, before, watch);
+        else
+            await TellAgentAsync(request, local, planned.Value, before, watch);
+        if (!IsDryRun)
+            Terminal.Line($"{request.Kind} {Subject}: {(Waits ? "done" : "requested")}");
     }
+
+    /// <summary>The agent knows more than the planner: of --force, of a failure that no report shows, and of whom it hears.</summary>
+    private static bool AgentDecides(string kind) => kind is OperationKind.Online or OperationKind.Cleanup or OperationKind.ConfirmFenced;
+
+    /// <summary>Before the command is sent, so that it is never unwatched. A move to the owner would seem done before its pin.</summary>
+    private ActionFollower? HandToAgent(OperationRequest request, ClusterView before)
+    {
+        var isThere = before.Groups.Any(group => group.Name == request.Group && group.Owners.Any(owner => owner == request.Target));
+        if (!ActionDriver.Hosts(request) || isThere)
+            return null;
+        var agent = new ActionFollower(_state, time);
+        return agent.TryStart(request, before.Status, Guarded(before)) ? agent : null;
+    }
+
+    private IReadOnlyList<string> Guarded(ClusterView before) =>
+        StopGuard.Guarded(before.Status, parsed.GetValue(Flags.Allow), Plan?.Plan.Impacts ?? []);
 
     /// <summary>A confirmation has succeeded only when it has taken effect, which the agent's answer does not show.</summary>
     private bool IsFollowed(OperationRequest request) => Waits && request.Kind == OperationKind.ConfirmFenced;
@@ -117,8 +135,6 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         if (IsDryRun)
             return false;
         Approval.PrintImpacts(shown);
-        if (request.Kind == OperationKind.Online && new ActionPlanner(request, status).Plan().Value?.Note is { } note)
-            Terminal.Note($"Note: {note}");
         await _approval.ProceedAsync(shown with { Objections = [] }); // the agent's own answer names an obstacle
         return true;
     }
@@ -141,46 +157,58 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         }
     }
 
-    private async Task TellAgentAsync(OperationRequest action, ControlRequest request, ActionWatch watch)
+    /// <param name="action">Null: the planner has found nothing to follow.</param>
+    private async Task TellAgentAsync(
+        OperationRequest request, ControlRequest local, ActionPlan? action, ClusterView before, ActionWatch watch)
     {
-        var response = ControlCommands.Show(ControlClient.Ask(_state, request));
-        NextStep.Print(action);
-        // The note comes before the wait, because the pin also remains if the move fails.
-        if (request is { Verb: OperationKind.Move, Target: not null })
-            Terminal.Note($"The move pins {request.Group} to {request.Target}. The command \"release {request.Group}\" removes the pin.");
-        if (Waits && request.Verb == OperationKind.Standby)
-            await watch.StandbyAsync();
-        else if (IsFollowed(action))
-            await watch.ConfirmationAsync(request.Target!);
-        // A move to a node that is ruled out has always been a valid way to pin a group for later.
-        else if (Waits && request.Verb == OperationKind.Move && (request.Target is null || response.Note is null))
-            await watch.MoveAsync(request.Group!, request.Target);
+        var response = ControlCommands.Show(ControlClient.Ask(_state, local));
+        Subject = request.Group ?? request.Node ?? request.Target;
+        NextStep.Print(request);
+        if (request.Kind == OperationKind.Move && action?.Note is { } pin)
+            Terminal.Note($"Note: {pin}");
+        if (IsFollowed(request))
+            await watch.ConfirmationAsync(local.Target!);
+        else if (action is not null)
+            await FollowAsync(action, before, watch);
+        if (Waits && request.Kind is OperationKind.Standby or OperationKind.Move or OperationKind.Release)
+            Terminal.Lines(NewOwners(request, before, Look(isNeeded: false)?.Before.Groups ?? []));
+        if (Waits && request.Kind == OperationKind.Cleanup && response.Note is not null)
+            throw new AgentException("The result is unknown, because not every node has answered.");
     }
 
-    private async Task CarryOutAsync(OperationRequest request, ClusterStatus status, ActionWatch watch)
+    /// <summary>For an action whose command the agents have. It is followed here if the local agent does not do that.</summary>
+    private async Task FollowAsync(ActionPlan action, ClusterView before, ActionWatch watch)
     {
-        var planned = new ActionPlanner(request, status).Plan();
-        var action = planned.Value ?? throw new AgentException(planned.Error!.Message);
-        IReadOnlyList<(string, CommandResult)> answers = [];
+        if (!Waits || (_agent is not null && await _agent.FollowAsync(watch.Seconds, cancel)))
+            return;
+        await watch.FollowAsync(StopGuard.Around(action, Guarded(before)), revision: 0);
+    }
+
+    private static IEnumerable<string> NewOwners(OperationRequest request, ClusterView before, IEnumerable<GroupView> groups) =>
+        from now in groups
+        let hasMoved = !now.Owners.SequenceEqual(before.Group(now.Name)?.Owners ?? [], StringComparer.Ordinal)
+        where now.Owners.Count > 0 && (hasMoved || now.Name == request.Group)
+        select $"{now.Name} runs on {string.Join(", ", now.Owners)}.";
+
+    private async Task CarryOutAsync(OperationRequest request, ActionPlan action, ClusterView before, ActionWatch watch)
+    {
         if (action.WholeChange is null)
-            answers = await CommandAsync(request, action, watch);
-        else
-            await ChangeAsync(request, action, watch);
-        Subject = action.Subject.ToString();
-        Shortfall = watch.Shortfall ?? action.ShortfallOfAnswers(answers);
-        if (!IsDryRun)
-            Terminal.Line($"{request.Kind} {action.Subject}: {Shortfall?.ToString() ?? (Waits ? "done" : "requested")}");
-    }
+        {
+            Subject = action.Subject;
+            Command(action);
+            NextStep.Print(request);
+            await FollowAsync(action, before, watch);
+            return;
+        }
 
-    private async Task ChangeAsync(OperationRequest request, ActionPlan first, ActionWatch watch)
-    {
-        var beginsWithWait = Waits && first.Change is null;
-        var revision = beginsWithWait ? 0 : await CommitAsync(request, first, hasShownPlan: false);
+        var beginsWithWait = Waits && action.Change is null;
+        var revision = beginsWithWait ? 0 : await CommitAsync(request, action, hasShownPlan: false);
+        Subject = action.Subject;
         if (!IsDryRun)
             NextStep.Print(request);
         if (!Waits)
             return;
-        var end = await watch.FollowAsync(first, revision);
+        var end = await watch.FollowAsync(StopGuard.Around(action, Guarded(before)), revision);
         Terminal.Lines(RolloutFollower.NewProblems(watch.ProblemsSinceStart(end)));
     }
 
@@ -210,15 +238,13 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
     }
 
     /// <summary>Every agent is asked, whatever the others say.</summary>
-    private async Task<List<(string, CommandResult)>> CommandAsync(OperationRequest request, ActionPlan action, ActionWatch watch)
+    private void Command(ActionPlan action)
     {
         var results = action.Nodes.Select(node => (Node: node, Result: Members.Ask(node, action.Command!))).ToList();
         Terminal.Lines(results.SelectMany(one => one.Result?.Findings ?? [], (one, finding) => $"{one.Node}: {finding}"));
         if (results.FindAll(one => one.Result?.Ok != true) is [_, ..] failed)
             throw new AgentException(string.Join(' ', failed.Select(one => $"{one.Node}: {one.Result?.Error ?? "no answer in time."}")));
-        NextStep.Print(request);
-        if (Waits)
-            await watch.FollowAsync(action, revision: 0);
-        return results.ConvertAll(one => (one.Node, one.Result!));
+        if (action.FailureOfAnswers(results.ConvertAll(one => (one.Node, one.Result!))) is { } found)
+            throw new AgentException($"{found}");
     }
 }

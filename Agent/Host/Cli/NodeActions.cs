@@ -67,17 +67,31 @@ internal sealed class NodeActions(ParseResult parsed, TimeProvider time)
     {
         if (_printer.IsTable)
             return await action();
-        var exitCode = await Terminal.AsNotesAsync(action);
-        var result = new JsonObject
+        try
+        {
+            var exitCode = await Terminal.AsNotesAsync(action);
+            var result = ResultOf(request, hasFailed: exitCode != ExitCodes.Ok);
+            _printer.Print(parsed.GetValue(Flags.DryRun) ? _run.Plan?.Json ?? result : result, () => []);
+            return exitCode;
+        }
+        catch (AgentException e) when (e.ExitCode == ExitCodes.Failed && _run.Subject is not null)
+        {
+            var result = ResultOf(request, hasFailed: true);
+            result["error"] = e.Message;
+            _printer.Print(result, () => []);
+            throw;
+        }
+    }
+
+    private JsonObject ResultOf(OperationRequest request, bool hasFailed)
+    {
+        var success = parsed.GetValue(Flags.NoWait) ? "running" : "done";
+        return new()
         {
             ["kind"] = request.Kind,
             ["subject"] = _run.Subject ?? request.Group ?? request.Service ?? request.Target ?? request.Node ?? "",
-            ["state"] = exitCode != ExitCodes.Ok ? "failed" : parsed.GetValue(Flags.NoWait) ? "running" : "done",
+            ["state"] = hasFailed ? "failed" : success,
         };
-        if (_run.Shortfall is { } shortfall)
-            result["shortfall"] = shortfall.ToString();
-        _printer.Print(parsed.GetValue(Flags.DryRun) ? _run.Plan?.Json ?? result : result, () => []);
-        return exitCode;
     }
 
     private ControlRequest DrillOf(string? self)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Coordinated;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Daemon.Commands;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Resources.Coordinated;

@@ -37,7 +37,7 @@ internal static class SelfTestCommand
             Console.WriteLine($"{declared.Service.Name}: {Summary(result, test.HasServedClient)}");
             foreach (var finding in result.Findings ?? [])
                 Console.WriteLine("  " + finding);
-            ok &= result.Ok;
+            ok &= result is { Ok: true, FailedServers: null or [] };
         }
 
         return ok ? ExitCodes.Ok : ExitCodes.Failed;

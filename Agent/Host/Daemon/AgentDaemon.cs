@@ -37,6 +37,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly LoopLifecycle _loop;
     private readonly RevisionFollower _revisions;
     private readonly RolloutDriver _rollouts;
+    private readonly ActionDriver _actions;
     private readonly AlertHook _alerts;
 
     public AgentDaemon(DaemonParts host)
@@ -65,6 +66,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, host);
         status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection];
         _rollouts = new(host.State, () => Memory.Revision!, host.Time, log) { Events = Events };
+        _actions = new(host.State.Path, _state.Node, host.Time, log);
         View = new(status, _peers.NewClient(), _handovers);
         _alerts = new(_state, View, _peers.NewClient());
         Control = Commands(commands, status);
@@ -131,6 +133,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     {
         _alerts.Dispose();
         _rollouts.Dispose();
+        _actions.Dispose();
         _inspection.Dispose();
         _loop.Dispose();
         _peers.Dispose();
@@ -177,7 +180,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             _inspection.SupportFiles, () => Memory.Redactor, _alerts,
             new RecoverySteps(status, here, relay, _resources.Coordinated, _resources.Fencing.Runner), _health.Unserved,
             new(host.State, Memory, _revisions, status, relay, followsFile: host.FileWarnings is not null),
-            new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time), _rollouts, _peers.Clocks);
+            new ConnectionLister(_state.Node, host.Kernel.Ipvs, () => Memory.Topology, host.Time), _rollouts, _actions, _peers.Clocks);
     }
 
     private void EndObserving(CutOverCommands cutOver)

@@ -40,7 +40,7 @@ internal sealed record ActionPlan(string Subject)
     /// <value>How a later request has withdrawn the action's goal, so that it ends as cancelled; null: none has.</value>
     public Func<ClusterStatus, Sentence?> Withdrawal { get; init; } = static _ => null;
 
-    /// <value>Asked once the action has succeeded.</value>
+    /// <value>Asked once nothing is waited for.</value>
     public Func<ClusterStatus, IEnumerable<Sentence>> Findings { get; init; } = static _ => [];
 
     /// <value>Asked with <see cref="Findings"/>: the groups that the action leaves stopped.</value>
@@ -49,11 +49,14 @@ internal sealed record ActionPlan(string Subject)
     /// <value>What follows a success (false) or a <see cref="Failure"/> (true); null: nothing.</value>
     public Func<ClusterStatus, bool, ActionPlan?> Afterwards { get; init; } = static (_, _) => null;
 
-    /// <value>Asked with <see cref="Findings"/>: the state that was reached instead of the purpose; null: that is met.</value>
-    public Func<ClusterStatus, Sentence?> Shortfall { get; init; } = static _ => null;
+    /// <value>Asked with <see cref="Findings"/>: the state that was reached instead of the purpose, which fails the action.</value>
+    public Func<ClusterStatus, Sentence?> Unmet { get; init; } = static _ => null;
 
-    /// <value>Like <see cref="Shortfall"/>, for an action whose result is the nodes' answers to its <see cref="Command"/>.</value>
-    public Func<IReadOnlyList<(string Node, CommandResult Answer)>, Sentence?> ShortfallOfAnswers { get; init; } = static _ => null;
+    /// <value>Like <see cref="Unmet"/>, for an action whose result is the nodes' answers to its <see cref="Command"/>.</value>
+    public Func<IReadOnlyList<(string Node, CommandResult Answer)>, Sentence?> FailureOfAnswers { get; init; } = static _ => null;
+
+    /// <value>What starts the groups again that the action has stopped without consent. <see cref="StopGuard"/> asks it.</value>
+    public Func<ClusterStatus, ActionPlan?> UndoOfStop { get; init; } = static _ => null;
 
     /// <value>Asked when the action fails or runs out of time: what returns the service that it has cost; null: it has cost none.</value>
     public Func<ClusterStatus, ActionPlan?> Undo { get; init; } = static _ => null;

@@ -23,6 +23,12 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     /// <value>The groups that such an action has taken off its node.</value>
     public IReadOnlyList<string> Leaving { get; init; } = [];
 
+    /// <value>The action has begun already, so an obstacle no longer refuses it but has to end it.</value>
+    public bool HasBegun { get; init; }
+
+    /// <value>The node whose own command this is. It takes a move, which its heartbeats carry to the coordinator.</value>
+    public string? LocalNode { get; init; }
+
     public static string? CoordinatorOf(ClusterView view) =>
         view.Reports.FirstOrDefault(r => r.Membership is { ViewInstalled: true, Quorate: true } m && m.Coordinator == r.Node)?.Node;
 
@@ -45,12 +51,9 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             + $"Before a reboot, use out-of-service.";
     }
 
-    public Answer<ActionPlan> Plan()
-    {
-        var answer = PlanOfKind();
-        var hasNoEffect = _view.IsObserved && ObservedActions.ClearsMachine(request.Kind);
-        return hasNoEffect && answer.Value is { } plan ? Answers.Ok(ObservedActions.WithWarning(plan)) : answer;
-    }
+    public Answer<ActionPlan> Plan() => _view.IsObserved && ObservedActions.NeedsTakeOver(request.Kind)
+        ? Answers.Not<ActionPlan>(Codes.Conflict, ObservedActions.NoEffect)
+        : PlanOfKind();
 
     private Answer<ActionPlan> PlanOfKind() => request.Kind switch
     {
@@ -90,7 +93,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         : plan(group);
 
     private Answer<ActionPlan> ForService(Func<VirtualService, Answer<ActionPlan>> plan) =>
-        request.Service is not { } name ? Missing("/service", $"Specify a virtual service.")
+        request.Service is not { } name ? Missing("/service",
+            $"Specify a virtual service. The cluster has: {Some(status.Topology.VirtualServices.Select(s => s.Name))}.")
         : status.Topology.VirtualServices.FirstOrDefault(s => s.Name == name) is not { } service ? Invalid("/service", "unknown-service",
             $"There is no virtual service \"{name}\". The cluster has: {Some(status.Topology.VirtualServices.Select(s => s.Name))}.")
         : request.RealServer is { } server && service.RealServers.All(r => IpvsCompiler.ServerName(service, r) != server)
@@ -103,13 +107,16 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private ActionPlan Standby(string node)
     {
-        var relocation = new Relocation(_view, BusyOn(_view, node)) { Leaving = node };
+        List<string> groups = [.. BusyOn(_view, node)];
+        var relocation = new Relocation(_view, groups) { Leaving = node };
         return new ActionPlan(node) { Nodes = [node], Command = new(default, request.Kind) }.Following(relocation) with
         {
             WaitsFor = now => Unconfirmed(now, node, isStandby: true)
                 ?? BusyOn(ClusterView.Of(now), node).Select(group => (Sentence)$"{group} still runs on {node}").FirstOrDefault()
                 ?? relocation.WaitsFor(now),
-            Failure = now => relocation.Failure(now) ?? (relocation.WaitsFor(now) is null ? LeftBehind(ClusterView.Of(now), node) : null),
+            Failure = now => relocation.Failure(now) ?? relocation.BlockedStop(now)
+                ?? (relocation.WaitsFor(now) is null ? LeftBehind(ClusterView.Of(now), node) : null),
+            UndoOfStop = now => ServiceReturn.OfStandby(ClusterView.Of(now), node, [.. groups.Union(Leaving, StringComparer.Ordinal)]),
             Withdrawal = Withdrawals.OfStandby(status, node, isStandby: true),
             Note = RemainingTraffic(status.Topology, node),
             Findings = now => relocation.Findings(now).Append(RemainingTraffic(now.Topology, node)).OfType<Sentence>(),
@@ -128,9 +135,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         Command = new(default, request.Kind),
         WaitsFor = now => Unconfirmed(now, node, isStandby: false),
         Withdrawal = Withdrawals.OfStandby(status, node, isStandby: false),
-        Note = ServiceEdits.RecordOf(status.Topology, node) is null ? null
-            : (Sentence)$"{node} is out of service, which online does not end. Use in-service.",
-        Shortfall = now => LastingStandby(now.Topology.Nodes.FirstOrDefault(one => one.Name == node)),
+        Unmet = now => LastingStandby(now.Topology.Nodes.FirstOrDefault(one => one.Name == node)),
     };
 
     private static Sentence? LastingStandby(Node? node) => node switch
@@ -149,19 +154,26 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         Why = isOn ? (Sentence)$"maintenance of {node}" : $"end of the maintenance of {node}",
         Change = topology => topology with { Nodes = [.. topology.Nodes.Select(n => n.Name == node ? n with { Maintenance = isOn } : n)] },
-        WaitsFor = Unapplied,
+        WaitsFor = now => Unapplied(now) ?? Unheard(ClusterView.Of(now), node),
         Withdrawal = now => Withdrawals.OfMaintenance(now, node, isOn),
     };
+
+    /// <summary>A node that only its peers hear may still act on its former revision.</summary>
+    private static Sentence? Unheard(ClusterView view, string node) =>
+        !view.IsReporting(node) && view.IsSeenByPeers(node) ? (Sentence)$"{node} is not reporting" : null;
 
     private Answer<ActionPlan> Move(string group)
     {
         if (request.Target is { } target && NoNode("/target", target) is { } unknown)
             return unknown;
-        if (Coordinator() is not { } coordinator)
+        if ((Coordinator() ?? LocalNode) is not { } taker)
             return NoCoordinator();
-        return Answers.Ok(request.Target is null
-            ? MovePlanner.Release(_view, _view.Group(group)!, coordinator) with { Shortfall = _ => Unmoved(_view.Group(group)!) }
-            : MovePlanner.Move(_view, _view.Group(group)!, request.Target, coordinator));
+        var moved = _view.Group(group)!;
+        if (request.Target is null)
+            return Answers.Ok(MovePlanner.Release(_view, moved, taker) with { Unmet = _ => Unmoved(moved) });
+        return !HasBegun && MovePlanner.Refusal(_view, moved, request.Target) is { } refusal
+            ? Answers.Not<ActionPlan>(Codes.Conflict, refusal)
+            : Answers.Ok(MovePlanner.Move(_view, moved, request.Target, taker));
     }
 
     private Sentence? Unmoved(GroupView group) => request.Kind == OperationKind.Move && group.PinnedTo is null
@@ -288,7 +300,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             Nodes = connected,
             Command = new AgentCommand(default, request.Kind) { Service = service.Name, RealServer = request.RealServer },
             AnswerWithin = ChecksTake,
-            ShortfallOfAnswers = answers => FailedServers.Tell(request.Kind, answers),
+            FailureOfAnswers = answers => FailedServers.Tell(request.Kind, answers),
         });
     }
 

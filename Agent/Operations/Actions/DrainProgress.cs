@@ -67,7 +67,7 @@ internal static class DrainProgress
     }
 
     /// <summary>Null: one of these servers gets connections. Otherwise <see cref="Reached"/> tells of all but the first.</summary>
-    public static Sentence? Shortfall(ClusterView view, IReadOnlyList<ServiceServer> servers) =>
+    public static Sentence? Unused(ClusterView view, IReadOnlyList<ServiceServer> servers) =>
         servers.Count == 0 || servers.Any(one => IsUsed(view, one)) ? null : WhyUnused(servers[0]);
 
     /// <summary>The reporting directors that get the service's clients. An active-active group has several.</summary>

@@ -3,7 +3,7 @@ using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
 namespace ClusterPortal.Agent.Operations.Actions;
 
-/// <summary>The last line of run-check and self-test. Both succeed although a real server fails, and scripts rely on that.</summary>
+/// <summary>The error of run-check and self-test, which fail if a real server does.</summary>
 internal static class FailedServers
 {
     /// <summary>Null: no server has failed.</summary>

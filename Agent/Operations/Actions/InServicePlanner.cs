@@ -32,19 +32,23 @@ internal sealed class InServicePlanner(ClusterView before, string node)
     private ActionPlan Return()
     {
         var relocation = new Relocation(before, GroupsThatMayReturn());
+        var grace = new GracePeriod(GracePeriod.ForExclusion);
         return new(node)
         {
             Why = $"{node} is back in service",
             Change = topology => ServiceEdits.Return(topology, node),
             Withdrawal = Withdrawal,
-            WaitsFor = now => WaitsForNode(ClusterView.Of(now)) ?? relocation.WaitsFor(now) ?? WaitsForCopies(ClusterView.Of(now))
-                ?? WaitsForConditions(ClusterView.Of(now)),
-            Failure = now => relocation.Failure(now) ?? HeldCopy(ClusterView.Of(now)),
+            WaitsFor = now => WaitsForReturn(now) ?? Unfit(ClusterView.Of(now)),
+            Failure = now => relocation.Failure(now) ?? HeldCopy(ClusterView.Of(now))
+                ?? grace.Lasting(now, WaitsForReturn(now) is null ? Unfit(ClusterView.Of(now)) : null),
             Findings = now => relocation.Findings(now).Concat(LeftAsItWas(ClusterView.Of(now))),
-            Shortfall = now => Shortfall(ClusterView.Of(now)),
+            Unmet = now => KeptStandby(ClusterView.Of(now)),
             ThroughWithin = relocation.Within,
             IsUnderWay = relocation.IsUnderWay,
         };
+
+        Sentence? WaitsForReturn(ClusterStatus now) => WaitsForNode(ClusterView.Of(now)) ?? relocation.WaitsFor(now)
+            ?? WaitsForCopies(ClusterView.Of(now)) ?? WaitsForConditions(ClusterView.Of(now));
     }
 
     private IEnumerable<string> GroupsThatMayReturn() => before.Groups
@@ -94,10 +98,13 @@ internal sealed class InServicePlanner(ClusterView before, string node)
     private static bool IsDeclared(ClusterView view, ConditionReport reported) => view.Group(reported.Group) is { IsWanted: true } group
         && GroupConditions.Of(group.Declared).Any(condition => condition.Name == reported.Name && condition.Leader != true);
 
-    private Sentence? Shortfall(ClusterView view)
+    private Sentence? KeptStandby(ClusterView view) =>
+        IsInStandby(view) ? (Sentence)$"{node} stays in standby, because out-of-service did not set that." : null;
+
+    private Sentence? Unfit(ClusterView view)
     {
         if (IsInStandby(view))
-            return $"{node} stays in standby, because out-of-service did not set that.";
+            return null;
         return (from one in view.Groups
                 from unfit in one.Unfit
                 where one.IsWanted && unfit.Node == node

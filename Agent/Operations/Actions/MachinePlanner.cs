@@ -31,7 +31,7 @@ internal sealed class MachinePlanner(ClusterView before, ServerMachine machine)
             Withdrawal = now => FirstOf(now, one => Withdrawals.OfDrain(now, one.Name)),
             WaitsFor = now => WaitsForTables(now, DrainProgress.UntilUnused),
             Findings = now => ServingNamesake(now.Topology) is null ? [$"{_name} can be switched off."] : [],
-            Shortfall = now => ServingNamesake(now.Topology),
+            Unmet = now => ServingNamesake(now.Topology),
             ThroughWithin = longestDrain + ActionPlan.UsuallyThroughWithin,
             Note = EarlierDrains(),
         };
@@ -67,7 +67,7 @@ internal sealed class MachinePlanner(ClusterView before, ServerMachine machine)
         Withdrawal = now => ServersIn(now.Topology).Any(one => one.Server.Drain) ? TakenOutAgain() : null,
         WaitsFor = now => WaitsForTables(now, DrainProgress.UntilUsed),
         Findings = now => DrainProgress.Reached(ClusterView.Of(now), _name, ServersIn(now.Topology)),
-        Shortfall = now => DrainProgress.Shortfall(ClusterView.Of(now), ServersIn(now.Topology)),
+        Unmet = now => DrainProgress.Unused(ClusterView.Of(now), ServersIn(now.Topology)),
     };
 
     private Sentence TakenOutAgain() => $"{_name} was taken out of service again.";

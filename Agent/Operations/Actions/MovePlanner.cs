@@ -8,17 +8,26 @@ namespace ClusterPortal.Agent.Operations.Actions;
 /// <summary>Plans a move, and the release of the pin that a move leaves.</summary>
 internal static class MovePlanner
 {
+    /// <summary>Why a move cannot succeed. Null also for an exclusion that may be over before the coordinator knows.</summary>
+    public static Sentence? Refusal(ClusterView view, GroupView group, string target)
+    {
+        if (!group.IsWanted)
+            return $"{group.Name} cannot move, because it is stopped, unmanaged or empty.";
+        var isCertain = ExclusionOf(group, target) is { } excluded && IsConfirmed(excluded, group.Name, view.ReportOf(target));
+        return isCertain ? Obstacle(group, target) : null;
+    }
+
     /// <summary>The agents know only pins, so a move to the preferred node is a pin and then its release.</summary>
     public static ActionPlan Move(ClusterView view, GroupView group, string target, string coordinator)
     {
         var name = group.Name;
         var relocation = new Relocation(view, [name]) { Destination = (name, target) };
-        var excluded = group.Plan?.Candidates.FirstOrDefault(c => c.Node == target && c.Verdict == "ruled-out");
+        var grace = new GracePeriod(GracePeriod.ForExclusion);
         var plan = new ActionPlan($"{name} → {target}")
         {
             Nodes = [coordinator],
             Command = new(default, OperationKind.Move, name, target),
-            Obstacle = excluded is null ? null : (Sentence)$"{name} cannot move to {target} now: {Exclusions.Describe(excluded)}.",
+            Obstacle = Obstacle(group, target),
             Note = IsPreferred(view, group, target)
                 ? (Sentence)$"{target} is the preferred node of {name}, so the move leaves no pin."
                 : $"The move pins {name} to {target}, so preferences and weights no longer move it. "
@@ -30,7 +39,10 @@ internal static class MovePlanner
         {
             // A group that has arrived has done what was asked, whatever comes next.
             Withdrawal = now => withdrawal(now) is { } reason && relocation.WaitsFor(now) is not null ? reason : null,
-            Afterwards = (now, hasFailed) => reversal.HasNewerRival(now) ? null : Unpin(ClusterView.Of(now), name, target, hasFailed),
+            Failure = now => relocation.Failure(now) ?? relocation.BlockedStop(now)
+                ?? grace.Lasting(now, Obstacle(ClusterView.Of(now).Group(name), target)),
+            Afterwards = (now, hasFailed) =>
+                reversal.HasNewerRival(now) ? null : Unpin(ClusterView.Of(now), name, target, coordinator, hasFailed),
         };
     }
 
@@ -50,11 +62,33 @@ internal static class MovePlanner
     public static Sentence? StillPinned(ClusterStatus now, string group) =>
         ClusterView.Of(now).Group(group)?.PinnedTo is { } node ? (Sentence)$"{group} is still pinned to {node}" : null;
 
-    /// <summary>After a failed start, the pin would send the group to that node again as soon as the failure is cleared.</summary>
-    private static ActionPlan? Unpin(ClusterView view, string name, string target, bool hasFailed)
+    private static CandidateReport? ExclusionOf(GroupView group, string target) => group.Owners.Contains(target, StringComparer.Ordinal)
+        ? null
+        : group.Plan?.Candidates.FirstOrDefault(c => c.Node == target && c.Verdict == "ruled-out");
+
+    private static Sentence? Obstacle(GroupView? group, string target) => group is not null && ExclusionOf(group, target) is { } excluded
+        ? (Sentence)$"{group.Name} cannot move to {target} now: {Exclusions.Describe(excluded)}."
+        : null;
+
+    /// <summary>The coordinator hears a heartbeat later than the node itself that its standby has ended, or a condition passes.</summary>
+    private static bool IsConfirmed(CandidateReport excluded, string group, NodeReport? own) => excluded.Reason switch
     {
-        if (view.Group(name) is not { } group || ActionPlanner.CoordinatorOf(view) is not { } coordinator)
+        ExclusionReason.NoRole or ExclusionReason.NotPreferred => true,
+        ExclusionReason.Standby => own?.Membership.Standby == true,
+        ExclusionReason.Maintenance => own?.Membership.Maintenance == true,
+        ExclusionReason.Condition => own?.Conditions.Any(condition =>
+            condition is { State: ConditionState.Failing, RulesOut: true }
+            && (condition.Group, condition.Name) == (group, excluded.Condition)) == true,
+        _ => false,
+    };
+
+    /// <summary>After a failure, the pin would send the group to that node as soon as the node is eligible again.</summary>
+    /// <param name="taker">The node that has taken the move.</param>
+    private static ActionPlan? Unpin(ClusterView view, string name, string target, string taker, bool hasFailed)
+    {
+        if (view.Group(name) is not { } group)
             return null;
+        var coordinator = ActionPlanner.CoordinatorOf(view) ?? taker;
         var isPinnedElsewhere = group.PinnedTo is { } pin && pin != target; // by an agent's own command
         return isPinnedElsewhere || !(hasFailed || IsPreferred(view, group, target)) ? null : Release(view, group, coordinator);
     }

@@ -62,6 +62,7 @@ internal sealed class OutOfServicePlanner(ClusterView before, string node, Reser
             Undo = now => IsUnserved(now) ? ServiceReturn.OfNode(ClusterView.Of(now), node, Moved) : null,
             Findings = now => relocation.Findings(now).Append((Sentence)$"{node} can be switched off."),
             Stopped = relocation.Stopped,
+            UndoOfStop = now => ServiceReturn.OfNode(ClusterView.Of(now), node, Moved),
             ThroughWithin = LongestDrain + relocation.Within,
             IsUnderWay = relocation.IsUnderWay,
         };

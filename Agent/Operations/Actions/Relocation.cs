@@ -98,10 +98,20 @@ internal sealed class Relocation
                     where fault is not null && DeliveryProgress.Fault(_before, followed, report.Node) is null
                     select fault)
             .Concat(Arrived(view).SelectMany(group => DeliveryProgress.Unconfirmed(view, group)))
-            .Concat(Unserved(view).Select(group => (Sentence)$"{group.Name} is stopped: no other node may run it."));
+            .Concat(Unserved(view).Select(group => NoNode(group.Name)));
     }
 
+    public static Sentence NoNode(string group) => $"{group} is stopped: no other node may run it.";
+
     public IEnumerable<string> Stopped(ClusterStatus now) => Unserved(ClusterView.Of(now)).Select(group => group.Name);
+
+    /// <summary>A stop that has failed, unless fencing is about to end the wait for it.</summary>
+    public Sentence? BlockedStop(ClusterStatus now)
+    {
+        var view = ClusterView.Of(now);
+        return Followed(view).Where(group => WaitReasons.WaitsForOperator(group.Plan)).SelectMany(group => group.Reports)
+            .Where(on => on.Report.State == GroupState.Blocked).Select(on => FailedStop(view, on.Node, on.Report)).FirstOrDefault();
+    }
 
     public static Sentence FailedStop(ClusterView view, string node, GroupReport blocked)
     {

@@ -16,7 +16,7 @@ internal sealed class ServiceLoss(Reserves reserves, string? node)
 
     private readonly HashSet<string> _nodes = new(reserves.Nodes, StringComparer.Ordinal);
     private readonly HashSet<string> _servers = new(reserves.Servers, StringComparer.Ordinal);
-    private DateTimeOffset? _since;
+    private readonly GracePeriod _grace = new(Grace);
 
     /// <summary>Null: nothing is lost.</summary>
     public Sentence? Current(ClusterStatus now)
@@ -27,17 +27,7 @@ internal sealed class ServiceLoss(Reserves reserves, string? node)
     }
 
     /// <summary>The same, once it has lasted. Each look must ask this.</summary>
-    public Sentence? Lasting(ClusterStatus now)
-    {
-        if (Current(now) is not { } loss)
-        {
-            _since = null;
-            return null;
-        }
-
-        _since ??= now.At;
-        return now.At - _since >= Grace ? (Sentence)$"{loss}." : null;
-    }
+    public Sentence? Lasting(ClusterStatus now) => _grace.Lasting(now, Current(now)) is { } loss ? (Sentence)$"{loss}." : null;
 
     private Sentence? OfGroup(ClusterView view, GroupView group)
     {

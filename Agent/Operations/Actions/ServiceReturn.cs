@@ -25,6 +25,30 @@ internal static class ServiceReturn
         };
     }
 
+    /// <summary>
+    /// Ends a standby. Null unless the coordinator has no other node for one of the groups: a start that is under way, a stop that has
+    /// failed or a lost quorum is no reason, and the node's return would not mend it.
+    /// </summary>
+    /// <param name="groups">Those that ran on the node before the action.</param>
+    public static ActionPlan? OfStandby(ClusterView view, string node, IReadOnlyList<string> groups)
+    {
+        var stranded = Down(view, groups).Where(group => IsStranded(group.Plan)).Select(group => group.Name);
+        if (!stranded.Except(ActionPlanner.BusyOn(view, node), StringComparer.Ordinal).Any())
+            return null;
+        var relocation = new Relocation(view, groups);
+        return new(node)
+        {
+            Nodes = [node],
+            Command = new(default, OperationKind.Online),
+            WaitsFor = now => WaitsForGroups(ClusterView.Of(now), node, groups),
+            ThroughWithin = relocation.Within,
+            IsUnderWay = relocation.IsUnderWay,
+        };
+
+        static bool IsStranded(PlacementReport? plan) =>
+            plan is { Candidates.Count: > 0 } && (plan.Target is null || plan.Candidates.Any(one => one.Reason == "retry"));
+    }
+
     /// <param name="servers">Each is a <see cref="ServiceServer.Name"/>.</param>
     public static ActionPlan OfServers(string subject, IReadOnlyList<string> servers) => new(subject)
     {

@@ -16,7 +16,7 @@ internal sealed class UndrainPlanner(string service, string server)
         Withdrawal = now => Find(now) is { Server.Drain: true } ? (Sentence)$"{_name} was drained again." : null,
         WaitsFor = WaitsFor,
         Findings = now => Find(now) is { } one ? DrainProgress.Reached(ClusterView.Of(now), server, [one]) : [],
-        Shortfall = now => Find(now) is { } one ? DrainProgress.Shortfall(ClusterView.Of(now), [one]) : null,
+        Unmet = now => Find(now) is { } one ? DrainProgress.Unused(ClusterView.Of(now), [one]) : null,
     };
 
     private Sentence? WaitsFor(ClusterStatus now) =>

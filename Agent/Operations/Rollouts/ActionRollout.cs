@@ -28,6 +28,8 @@ internal sealed class ActionRollout(IActionHost host)
             return (result, end);
 
         host.Report(step, end);
+        if (step.Unmet(end) is { } unmet)
+            return (new ActionStep.Failed(unmet), end);
         if (step.Afterwards(end, false) is not { } next)
             return (result, end);
         await host.BeginAsync(next, isUndo: false);

@@ -14,7 +14,8 @@ internal static class ShownOperations
 
     /// <summary>Whoever acts on a node must read the result before switching that node off.</summary>
     public static bool ShowsFindings(ClusterOperation operation) =>
-        operation.Kind is OperationKind.OutOfService or OperationKind.InService or OperationKind.Standby || operation.Shortfall is not null;
+        operation.Kind is OperationKind.OutOfService or OperationKind.InService or OperationKind.Standby
+        || operation.State == OperationState.Failed;
 
     /// <summary>The last success and the last failure, so that a series of actions does not fill the screen.</summary>
     private static IEnumerable<ClusterOperation> JustEnded(ClusterStatus status, DateTimeOffset now) => status.Operations

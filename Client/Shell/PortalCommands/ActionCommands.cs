@@ -18,8 +18,9 @@ internal static class ActionCommands
         var isPreflight = verb.Kind == OperationKind.TakeOver && session.Args.GetValue(Flags.DryRun);
         var kind = isPreflight ? OperationKind.CheckTakeOver : verb.Kind;
         var body = new JsonObject { ["why"] = session.Args.GetValue(Flags.Reason) ?? "" };
+        var request = verb.RequestOf(session.Args);
         foreach (var field in verb.Fields)
-            body[field.Member] = session.Args.GetValue<string?>(field.Name) ?? await DefaultOfAsync(session, verb, field);
+            body[field.Member] = field.ValueIn(request) ?? await DefaultOfAsync(session, verb, field);
         var cluster = await session.ClusterAsync();
         var started = OperationRequest.HasPlan(kind) ? await ActionForecast.StartAsync(session, cluster, kind, body)
             : TakeOverStart.Handles(kind) ? await TakeOverStart.StartAsync(session, cluster, kind, body)
@@ -27,7 +28,7 @@ internal static class ActionCommands
         if (started is null)
             return (int)ExitCode.Ok;
         if (session.Printer.IsTable)
-            NextStep.Print(verb.RequestOf(session.Args) with { Node = (string?)body["node"] });
+            NextStep.Print(request with { Node = (string?)body["node"] });
         await Operations.FollowAsync(session, cluster, started);
         return (int)ExitCode.Ok;
     }

@@ -13,7 +13,12 @@ namespace ClusterPortal.Client.Shell.PortalCommands;
 /// <summary>Follows a long operation to its end, with progress on standard error.</summary>
 internal static class Operations
 {
-    private static readonly Argument<Guid> Id = new("operation") { Description = "The operation's id; \"get operations\" lists them." };
+    private static readonly Argument<Guid?> Id = new("operation")
+    {
+        Description = "The operation's id; \"get operations\" lists them. Default: the only one that runs.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestOutage = TimeSpan.FromMinutes(2);
 
@@ -21,7 +26,8 @@ internal static class Operations
         Session.Run(new Command("wait", "Show an operation's progress until it ends.") { Id, Flags.Timeout }, async session =>
         {
             var cluster = await session.ClusterAsync();
-            await FollowAsync(session, cluster, await session.Portal.GetAsync($"{cluster}/operations/{session.Args.GetValue(Id)}"));
+            var id = await ChosenAsync(session, cluster, mayHaveEnded: true);
+            await FollowAsync(session, cluster, await session.Portal.GetAsync($"{cluster}/operations/{id}"));
         });
 
     public static Command Cancel()
@@ -33,7 +39,8 @@ internal static class Operations
         return Session.Run(command, async session =>
         {
             var cluster = await session.ClusterAsync();
-            if (await ActionForecast.CancelAsync(session, cluster, session.Args.GetValue(Id)) is { } asked)
+            var id = await ChosenAsync(session, cluster, mayHaveEnded: false);
+            if (await ActionForecast.CancelAsync(session, cluster, id) is { } asked)
                 await FollowAsync(session, cluster, asked, isCancelled: true);
         });
     }
@@ -45,13 +52,12 @@ internal static class Operations
         var summary = $"{operation.Kind} {operation.Subject}: {Wording.Of(operation.State)}";
         if (operation.StoppedGroups is [_, ..] stopped)
             summary += $", but {string.Join(", ", stopped)} {(stopped.Count == 1 ? "stays" : "stay")} stopped";
-        if (operation is { State: OperationState.Done, Shortfall: { } shortfall })
-            summary = $"{operation.Kind} {operation.Subject}: {shortfall}";
-        var findings = operation.Findings.Where(finding => finding != operation.Shortfall);
-        session.Printer.Print(json, () => [.. findings, operation.EndedAt is null ? $"{summary} ({operation.Id})" : summary]);
-        var isWanted = operation.State == OperationState.Done || (isCancelled && operation.State != OperationState.Failed);
+        session.Printer.Print(json, () => [.. operation.Findings, operation.EndedAt is null ? $"{summary} ({operation.Id})" : summary]);
+        var isWanted = isCancelled
+            ? operation.State is OperationState.Cancelled or OperationState.RolledBack
+            : operation is { State: OperationState.Done, Shortfall: null };
         if (operation.EndedAt is not null && !isWanted)
-            throw new CliException(ExitCode.Failed, operation.Error ?? summary + ".");
+            throw new CliException(ExitCode.Failed, operation.Error ?? operation.Shortfall ?? summary + ".");
     }
 
     /// <param name="cluster">Its path. The commands name it, because apply takes it from a file.</param>
@@ -92,6 +98,26 @@ internal static class Operations
                     Terminal.Note($"The portal does not answer. Trying again for {LongestOutage.TotalSeconds} s.");
             }
         }
+    }
+
+    /// <param name="mayHaveEnded">If none runs, the newest one is meant: it may have ended since its --no-wait.</param>
+    private static async Task<Guid> ChosenAsync(Session session, string cluster, bool mayHaveEnded)
+    {
+        if (session.Args.GetValue(Id) is { } given)
+            return given;
+        var listed = await session.Portal.GetAsync($"{cluster}/operations?limit=200");
+        var newestFirst = listed.AsArray().Select(json => CliJson.Read<ClusterOperation>(json!)).ToList();
+        var running = newestFirst.FindAll(operation => operation.EndedAt is null);
+        if (running.Count > 1)
+        {
+            throw new CliException(ExitCode.Usage, "Several operations are running. Name one:")
+            {
+                Details = [.. running.Select(operation => $"{operation.Id}  {operation.Kind} {operation.Subject}")],
+            };
+        }
+
+        var chosen = running.Count == 0 && mayHaveEnded ? newestFirst.FirstOrDefault() : running.FirstOrDefault();
+        return chosen?.Id ?? throw new CliException(ExitCode.NotFound, "No operation is running.");
     }
 
     private static void ShowProgress(ClusterOperation operation, Dictionary<string, string> shown, TimeSpan elapsed)

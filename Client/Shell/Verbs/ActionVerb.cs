@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Verbs;
@@ -11,8 +12,9 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
     private static readonly Field Machine = Node.OptionalOnNode("A node, or a real server by its name or address. Default: this node.");
     private static readonly Field Target = Node with { Member = "target" };
     private static readonly Field Group = new("group", "group", "The group.");
-    private static readonly Field Service = new("service", "service", "The virtual service's name.");
-    private static readonly Field Server = new("realServer", "server", "The real server: its name, node, address or ADDRESS:PORT.");
+    private static readonly Field Service = new("service", "service", "The virtual service. Default: the only one.", IsOptional: true);
+    private static readonly Field Server =
+        new("realServer", "server", "The real server: its name, node, address or ADDRESS:PORT.", IsOptional: true);
 
     public static IReadOnlyList<ActionVerb> All { get; } =
     [
@@ -24,7 +26,7 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
         new(OperationKind.Online, "End a node's standby.", Own),
         new(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Own),
         new(OperationKind.EndMaintenance, "End a node's maintenance.", Own),
-        new(OperationKind.Move, "Move a group to a node, and pin it there until release. A portal leaves no pin on the preferred node.",
+        new(OperationKind.Move, "Move a group to a node, and pin it there until release. A move to the preferred node leaves no pin.",
             Group, Target.Optional("The target node. Without one, it is the same as release.")),
         new(OperationKind.Release, "End the pin of an earlier move, so that preferences and weights place the group again.", Group),
         new(OperationKind.Restart, "Stop and start a group where it runs.",
@@ -41,7 +43,7 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
             Service, Server.Optional("Only this real server."),
             new Field("node", "--node", "Check from this node. Default: from every director.")),
         new(OperationKind.SelfTest, "Let the active director send a request through IPVS to each real server, and diagnose any failure.",
-            Service.OptionalOnNode("The virtual service. Default: all whose VIP is on this node.")),
+            Service.Optional("The virtual service. Default: the only one; on a node, all whose VIP is there.")),
         new(OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing."),
         new(OperationKind.TakeOver, "Disable keepalived, heartbeat, ldirectord or Pacemaker, and adopt what it runs."),
         new(OperationKind.HandBack, "Return the cluster to the software that a take-over disabled."),
@@ -74,7 +76,14 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
 
     public OperationRequest RequestOf(ParseResult parsed)
     {
-        return new(Kind, Given("node"), Given("group"), Given("target"), Given("service"), Given("realServer"));
+        var request = new OperationRequest(Kind, Given("node"), Given("group"), Given("target"), Given("service"), Given("realServer"));
+        if (Kind is not (OperationKind.Drain or OperationKind.Undrain) || request.RealServer is not null)
+            return request;
+
+        // The parser gives a single argument to the first field, but the service is the one that may be left out.
+        var server = request.Service
+            ?? throw new CliException(ExitCode.Usage, $"Name the real server: clusterportal {Kind} [SERVICE] SERVER");
+        return request with { Service = null, RealServer = server };
 
         string? Given(string member) => Array.Find(Fields, f => f.Member == member) is { } one ? parsed.GetValue<string?>(one.Name) : null;
     }
@@ -105,6 +114,15 @@ internal sealed record ActionVerb(string Kind, string Description, params Action
         public Field Optional(string description) => this with { Description = description, IsOptional = true };
 
         public Field OptionalOnNode(string description) => Optional(description) with { IsNeededByPortal = true };
+
+        public string? ValueIn(OperationRequest request) => Member switch
+        {
+            "node" => request.Node,
+            "group" => request.Group,
+            "target" => request.Target,
+            "service" => request.Service,
+            _ => request.RealServer,
+        };
 
         public Argument<string?> AsArgument() =>
             new(Name) { Description = Description, Arity = IsOptional ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne };

@@ -16,6 +16,7 @@ internal static class NextStep
             OperationKind.Standby => $"{OperationKind.Online} {done.Node}",
             OperationKind.Maintenance => $"{OperationKind.EndMaintenance} {done.Node}",
             OperationKind.OutOfService => $"{OperationKind.InService} {done.Node}",
+            OperationKind.Drain when done.Service is null => $"{OperationKind.Undrain} {done.RealServer}",
             OperationKind.Drain => $"{OperationKind.Undrain} {done.Service} {done.RealServer}",
             _ => "",
         };

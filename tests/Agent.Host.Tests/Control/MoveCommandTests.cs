@@ -22,17 +22,16 @@ public sealed class MoveCommandTests
 
         var moved = cluster.Command(3, "move web b");
         Assert.Contains("web runs on b.", moved);
-        Assert.Contains("\"release web\" removes the pin", moved);
+        Assert.Contains("clusterportal release web", moved);
         Assert.Equal("2\n", File.ReadAllText(target));
         Assert.Contains("web runs on a.", cluster.Command(2, "standby"));
         Assert.Equal("1\n", File.ReadAllText(target));
 
-        // Scripts could always rely on these two.
-        Assert.Contains("does not move yet", cluster.Command(1, "move web b"));
+        Assert.Contains("cannot move to b now: b is in standby", cluster.Command(1, "move web b", exitCode: 7));
         Assert.Contains("no other node may run it", cluster.Command(1, "standby --allow stop"));
 
         cluster.Order(1, "online");
-        cluster.Command(1, "move web");
+        cluster.Command(1, "release web");
         cluster.WaitForOwner(1);
         File.WriteAllText(fault, "[ $1 = check ] || { echo denied >&2; exit 1; }");
         cluster.Command(2, "online");

@@ -85,7 +85,8 @@ public sealed class CoordinatedCloneTests : IDisposable
         _hosts.Until(() => Enumerable.Range(1, 3).SelectMany(host => _hosts.Report(host).Placement)
             .Any(plan => plan.Candidates.Any(c => c is { Node: "b", Verdict: "ruled-out" })), "b keeps its score");
 
-        Assert.Contains("To switch over, run standby on the primary.", _hosts.Command(1, "move store b"), StringComparison.Ordinal);
+        var said = _hosts.Command(1, "move store b", exitCode: 1);
+        Assert.Contains("To switch over, run standby on the primary.", said, StringComparison.Ordinal);
     }
 
     [RootFact]

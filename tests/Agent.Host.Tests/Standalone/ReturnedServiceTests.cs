@@ -33,6 +33,27 @@ public sealed class ReturnedServiceTests : IDisposable
     }
 
     [RootFact]
+    public void A_harmful_out_of_service_is_undone_after_Ctrl_C()
+    {
+        InterruptHarmfulAction("out-of-service");
+
+        Assert.DoesNotContain("outOfService", Pair.Command(1, "export"));
+    }
+
+    [RootFact]
+    public void A_harmful_standby_is_undone_after_Ctrl_C() => InterruptHarmfulAction("standby");
+
+    [RootFact]
+    public void A_failed_move_leaves_no_pin_after_Ctrl_C()
+    {
+        InterruptHarmfulAction("move vip b");
+
+        Pair.Command(1, "cleanup vip");
+        Pair.Until(() => !Pair.Command(1, "status").Contains("pinned"), "the pin stays");
+        Assert.DoesNotContain(Pair.Report(1).Placement.Concat(Pair.Report(2).Placement), plan => plan.Target == "b");
+    }
+
+    [RootFact]
     public void A_broken_start_is_undone_although_the_third_node_is_lost()
     {
         FormThree();
@@ -71,7 +92,7 @@ public sealed class ReturnedServiceTests : IDisposable
     }
 
     [RootFact]
-    public void The_last_line_says_what_was_reached_if_that_is_not_the_purpose()
+    public void An_action_that_does_not_meet_its_purpose_fails_and_says_what_was_reached()
     {
         Pair.Form();
         var marker = Pair.PathOf("up-$(hostname)");
@@ -80,19 +101,21 @@ public sealed class ReturnedServiceTests : IDisposable
         var added = $$"""{"name":"up","kind":"script","command":["sh","-c","test -e {{marker}}"]}""";
         Pair.Command(1, $"edit --add '/groups/vip/conditions={added}'");
 
-        Assert.StartsWith("move vip: Nothing has moved.", LastLine(1, "move vip"));
+        Assert.Contains("Nothing has moved.", Pair.Command(1, "move vip", exitCode: 1));
         Assert.Equal("out-of-service b: done", LastLine(1, "out-of-service b"));
-        Assert.Equal("online b: b is still out of service. To return it, use in-service.", LastLine(1, "online b"));
-        Assert.Equal("online b: b is still out of service. To return it, use in-service.", LastLine(2, "online"));
+        Assert.Contains("b is still out of service. To return it, use in-service.", Pair.Command(1, "online b", exitCode: 1));
+        Assert.Contains("b is still out of service. To return it, use in-service.", Pair.Command(2, "online", exitCode: 1));
 
         File.Delete(Pair.PathOf("up-b"));
         Pair.Until(() => Pair.Report(2).Conditions.Any(condition => condition.State == ConditionState.Failing), "the condition passes");
         Assert.Contains("the condition up fails on b", Pair.Command(1, "in-service b --timeout 3", exitCode: null));
+        Assert.Contains("vip cannot move to b now: the condition up fails on b.", Pair.Command(1, "move vip b", exitCode: 7));
         File.WriteAllText(Pair.PathOf("up-b"), "");
         Assert.Equal("in-service b: done", LastLine(1, "in-service b"));
+        Assert.DoesNotContain("pinned", Pair.Command(1, "status"));
 
         Pair.Command(2, "standby");
-        Assert.StartsWith("in-service b: b stays in standby", LastLine(1, "in-service b"));
+        Assert.Contains("b stays in standby", Pair.Command(1, "in-service b", exitCode: 1));
     }
 
     /// <summary>A shell command that waits for <see cref="OpenGate"/>.</summary>
@@ -101,6 +124,24 @@ public sealed class ReturnedServiceTests : IDisposable
     private void OpenGate() => File.WriteAllText(Pair.PathOf("gate"), "");
 
     private string LastLine(int host, string command) => Pair.Command(host, command).TrimEnd().Split('\n')[^1];
+
+    /// <summary>Interrupts the command while b is in a start that then fails, and waits until a serves again.</summary>
+    private void InterruptHarmfulAction(string action)
+    {
+        Pair.Form();
+        var running = Pair.PathOf("running-$(hostname)");
+        var start = $"test $(hostname) = a || {{ touch {Pair.PathOf("starting")}; {Gate}; exit 1; }}; touch {running}";
+        var file = WithProgram(start, $"rm -f {running}", $"test -e {running}", "takeover: timeout");
+        Pair.Command(1, $"apply --allow interruption -f {file}");
+
+        // A shell starts its background jobs with SIGINT ignored.
+        var command = $"env --default-signal=INT {string.Join(' ', AgentProgram.Command)} {action} --state-dir {Pair.StateOf(1)}";
+        var process = Pair.Run(1, $"{command} >{Pair.PathOf("output")} 2>&1 </dev/null & echo $!").Trim();
+        Pair.Until(() => File.Exists(Pair.PathOf("starting")), "b does not try the start");
+        Pair.Run(1, $"kill -INT {process}; while grep -qs '^State:.[^Z]' /proc/{process}/status; do sleep 0.1; done");
+        OpenGate();
+        Pair.WaitForServer(1);
+    }
 
     private void CutPower(int host)
     {

@@ -216,7 +216,7 @@ public sealed class RoutineChangeTests : IDisposable
         var validate = $"{string.Join(' ', AgentProgram.Command)} validate -f";
         Assert.Contains("is valid", Pair.Run(1, $"{validate} {Pair.PathOf("edit.yaml")}"));
         Assert.EndsWith("exit 4", Pair.Run(1, $"{validate} {Pair.PathOf("secret")} 2>&1 || echo exit $?").TrimEnd());
-        Assert.Matches("(?s)b: 10.88.0.3:80 is up.*b: 10.88.0.99:80 is down", Pair.Command(1, "run-check web --node b"));
+        Assert.Matches("(?s)b: 10.88.0.3:80 is up.*b: 10.88.0.99:80 is down", Pair.Command(1, "run-check web --node b", exitCode: 1));
         Assert.Contains("No node runs the director of web", Pair.Command(1, "connections web", exitCode: 1));
         Assert.Contains("must be an IP address", Pair.Command(1, "connections web --client me", exitCode: 4));
     }

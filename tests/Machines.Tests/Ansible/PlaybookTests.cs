@@ -53,7 +53,7 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
         foreach (var guest in _lab.Guests)
             _lab.Run(guest, "sed -i '/^Package: clusterportal-agent$/,/^$/ s/^Version: .*/&~old/' /var/lib/dpkg/status");
         Assert.NotEqual(newest, _lab.Run(Lb1, Version));
-        _lab.Run(Portal, "clusterportal move web lb1; clusterportal move web");
+        _lab.Run(Portal, "clusterportal move web lb1; clusterportal release web");
         WaitForBalancing(client);
         client.Restart();
 

@@ -16,10 +16,10 @@ public sealed class ActionInputTests(PortalFixture portal) : PlayedCluster(porta
     }
 
     [Fact]
-    public async Task Release_is_an_action_and_a_move_without_a_node_still_releases()
+    public async Task Release_is_an_action_and_a_move_that_neither_names_a_node_nor_ends_a_pin_fails()
     {
         Assert.Equal("release vip: done", (await User.OkAsync("release", "vip")).Split('\n')[^2]);
-        Assert.StartsWith("move vip: Nothing has moved.", (await User.OkAsync("move", "vip")).Split('\n')[^2]);
+        Assert.Contains("Nothing has moved.", (await User.RunAsync(1, ["move", "vip"])).Errors, StringComparison.Ordinal);
     }
 
     [Fact]

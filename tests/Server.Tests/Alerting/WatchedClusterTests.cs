@@ -137,18 +137,15 @@ public sealed class WatchedClusterTests
     [InlineData(OperationKind.Standby)]
     [InlineData(OperationKind.OutOfService)]
     [InlineData(OperationKind.Drain)]
-    public void An_action_that_would_clear_a_machine_says_that_it_has_no_effect(string kind)
+    [InlineData(OperationKind.Maintenance)]
+    public void An_action_that_would_clear_a_machine_is_refused(string kind)
     {
         var request = kind == OperationKind.Drain
             ? new OperationRequest(kind, Service: Http.Name, RealServer: IpvsCompiler.ServerName(Http, Http.RealServers[0]))
             : new OperationRequest(kind, Node: "lb1");
-        var status = Calm.WithoutWatch();
-        var plan = new ActionPlanner(request, status).Plan().Value!;
-        var lastStep = plan.Afterwards(status, false) ?? plan;
-        Assert.StartsWith("The agents only observe", $"{plan.Note}", StringComparison.Ordinal);
-        Assert.StartsWith("The agents only observe", $"{lastStep.Shortfall(status)}", StringComparison.Ordinal);
-        Assert.All([plan, lastStep], step => Assert.Null(step.WaitsFor(status)));
-        Assert.Empty(lastStep.Findings(status));
+        var error = new ActionPlanner(request, Calm.WithoutWatch()).Plan().Error;
+        Assert.Equal(Codes.Conflict, error?.Code);
+        Assert.StartsWith("The agents only observe", error!.Message, StringComparison.Ordinal);
     }
 
     [Fact]

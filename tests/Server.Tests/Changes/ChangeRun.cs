@@ -223,7 +223,7 @@ internal sealed partial class ChangeRun
                 && _random.Pick(service.RealServers) is var server =>
                 new(server.Drain ? OperationKind.Undrain : OperationKind.Drain, Service: service.Name,
                     RealServer: IpvsCompiler.ServerName(service, server)),
-            _ => new(OperationKind.Move, Group: group, Target: _random.OneIn(5) ? null : node),
+            _ => _random.OneIn(5) ? new(OperationKind.Release, Group: group) : new(OperationKind.Move, Group: group, Target: node),
         };
     }
 
@@ -236,7 +236,7 @@ internal sealed partial class ChangeRun
             Begin($"{action.Kind} {prepared.Subject}", prepared.Change?.Invoke(_portal.Topology) ?? _portal.Topology, action);
         var waits = action is { Kind: OperationKind.Standby } or { Kind: OperationKind.Move, Target: not null }
             && prepared.Obstacle is null;
-        var error = _portal.Act(waits ? prepared : prepared with { WaitsFor = _ => null });
+        var error = _portal.Act(waits ? prepared : prepared with { WaitsFor = _ => null, Unmet = _ => null });
         var moved = plan.Where(i => i.Effect == ImpactEffect.Move && (i.From == action.Node || i.Group == action.Group)).ToList();
         if (waits && error is null)
             Require(_clients.Where(c => moved.Exists(i => i.Subject == c.Subject && !c.IsOn(i.To))).Select(c => $"done, but {c}"));

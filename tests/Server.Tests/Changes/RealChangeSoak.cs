@@ -70,7 +70,7 @@ public sealed class RealChangeSoak(ITestOutputHelper output) : IAsyncLifetime, I
                 break;
             case 3 when view.Group(group) is { IsWanted: true, Owners.Count: > 0, Plan: { } plan }:
                 await ActAsync(_random.OneIn(3) ? ["restart", group]
-                    : plan.Candidates.Any(c => c.Node == node && c.Verdict == "possible") ? ["move", group, node] : ["move", group]);
+                    : plan.Candidates.Any(c => c.Node == node && c.Verdict == "possible") ? ["move", group, node] : ["release", group]);
                 break;
             default:
                 var edit = edits.Valid(_drawn);

@@ -69,13 +69,12 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
     {
         using var watch = _user.Start("status", "--watch");
         cluster.Job.Stick(1);
-        await _user.OkAsync("move", "job", "b", "--no-wait");
+        Assert.Contains("job failed to stop on a", (await _user.RunAsync(1, ["move", "job", "b"])).Errors, StringComparison.Ordinal);
         await watch.PrintedAsync("remedy: Fix the cause on a, then clear the fail count of job. Command: clusterportal cleanup job");
         output.WriteLine(watch.Now.Out);
         cluster.Job.Repair(1);
         await _user.OkAsync("cleanup", "job");
-        await cluster.UntilAsync(s => RealCluster.Runs(s, "b", "job"), "the move goes on");
-        await _user.OkAsync("move", "job", "a");
+        await cluster.UntilAsync(s => RealCluster.Runs(s, "a", "job"), "job runs again, and the failed move has left no pin");
     });
 
     [RootFact]

@@ -51,7 +51,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
             + "add rule inet old in udp dport 694 @th,336,8 0x21 drop"]);
         Assert.Equal(new Outcome(0, "", ""), await filter.EndAsync());
         await UntilAsync(cluster, C, "a does not answer", "status");
-        Assert.Equal(0, (await UntilAsync(cluster, C, "No answer from a. Run this there", "cleanup", "job")).Code);
+        Assert.Equal(1, (await UntilAsync(cluster, C, "No answer from a. Run this there", "cleanup", "job")).Code);
         await MoveToBAsync(cluster);
         cluster.KillAgent(B);
         await UntilAsync(cluster, A, "waiting     job for fencing b", "status");

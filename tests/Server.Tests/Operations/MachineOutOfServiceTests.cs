@@ -105,7 +105,7 @@ public sealed class MachineOutOfServiceTests
         Assert.IsType<ActionStep.Done>(plan.Next(Status(Whole)));
         Assert.Equal($"{App17}:8001 gets connections of s1 again.", $"{plan.Findings(Status(Whole)).Last()}");
         Assert.IsType<ActionStep.Done>(plan.Next(Status(weightless)));
-        Assert.Contains("gets no connections: its weight is 0", $"{plan.Shortfall(Status(weightless))}", StringComparison.Ordinal);
+        Assert.Contains("gets no connections: its weight is 0", $"{plan.Unmet(Status(weightless))}", StringComparison.Ordinal);
         Assert.IsType<ActionStep.Withdrawn>(plan.Next(Status(Left)));
     }
 
@@ -142,7 +142,7 @@ public sealed class MachineOutOfServiceTests
         Assert.Equal($"Real servers at several addresses are called \"app17\": {App17}, 2001:db8::17. Give the address instead.",
             Answer(Out, "app17", Status(topology)).Error?.Message);
         Assert.StartsWith($"{App17} gets no connections, but 2001:db8::17 has the same name",
-            $"{plan.Shortfall(Status(plan.Change!(topology)))}", StringComparison.Ordinal);
+            $"{plan.Unmet(Status(plan.Change!(topology)))}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -124,12 +124,48 @@ public sealed class RelocationTests
     }
 
     [Fact]
-    public void A_move_to_a_node_in_standby_is_accepted_and_names_the_standby()
+    public void A_move_to_a_node_in_standby_is_refused()
+    {
+        var now = Status("lb1", "lb1", Chosen("lb1", "preferred"), Out("lb2", "standby"))
+            .With("lb2", r => r with { Membership = r.Membership with { Standby = true } });
+        var error = new ActionPlanner(new(OperationKind.Move, Group: "vip", Target: "lb2"), now).Plan().Error;
+        Assert.Equal((Codes.Conflict, "vip cannot move to lb2 now: lb2 is in standby."), (error?.Code, error?.Message));
+    }
+
+    [Fact]
+    public void A_move_waits_briefly_for_an_exclusion_that_only_the_coordinator_sees_and_then_fails_without_a_pin()
     {
         var now = Status("lb1", "lb1", Chosen("lb1", "preferred"), Out("lb2", "standby"));
         var plan = Plan(new(OperationKind.Move, Group: "vip", Target: "lb2"), now);
         Assert.Equal("vip cannot move to lb2 now: lb2 is in standby.", plan.Obstacle?.ToString());
         Assert.EndsWith("lb2 is in standby", plan.WaitsFor(now)?.ToString(), StringComparison.Ordinal);
+        Assert.IsType<ActionStep.Waiting>(plan.Next(now));
+
+        var later = Later(now, GracePeriod.ForExclusion);
+        Assert.IsType<ActionStep.Failed>(plan.Next(later));
+        Assert.Equal(new AgentCommand(default, OperationKind.Move, "vip"), plan.Afterwards(later, true)?.Command);
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(Allowance.Interruption, true)]
+    [InlineData(Allowance.Stop, false)]
+    public void A_standby_that_stops_a_group_without_consent_fails_and_is_undone(string? allow, bool isUndone)
+    {
+        var plan = StopGuard.Around(Plan(new(OperationKind.Standby, "lb1")), StopGuard.Guarded(Before, allow, predicted: []));
+        var stopped = Status(owner: null, target: null, InStandby, Out("lb2", "not-member"));
+        Assert.IsNotType<ActionStep.Failed>(plan.Next(stopped));
+
+        var later = Later(stopped, ServiceLoss.Grace);
+        Assert.IsType(isUndone ? typeof(ActionStep.Failed) : typeof(ActionStep.Done), plan.Next(later));
+        Assert.Equal(isUndone ? OperationKind.Online : null, plan.Undo(later)?.Command?.Verb);
+    }
+
+    [Fact]
+    public void A_standby_is_not_undone_while_its_group_starts_elsewhere()
+    {
+        var plan = StopGuard.Around(Plan(new(OperationKind.Standby, "lb1")), ["vip"]);
+        Assert.Null(plan.Undo(Status(owner: null, "lb2", InStandby, Chosen("lb2", "preferred"))));
     }
 
     [Theory]
@@ -207,6 +243,9 @@ public sealed class RelocationTests
 
     private static ActionPlan Plan(OperationRequest request, ClusterStatus? status = null) =>
         new ActionPlanner(request, status ?? Before).Plan().Value!;
+
+    private static ClusterStatus Later(ClusterStatus status, TimeSpan by) =>
+        status with { At = status.At + by, Nodes = [.. status.Nodes.Select(node => node with { ReportedAt = status.At + by })] };
 
     private static CandidateReport Chosen(string node, string reason) => new(node, "chosen", 0, reason);
 

@@ -99,7 +99,7 @@ public sealed class RealCluster : IAsyncDisposable
             if (Runs(await UntilAsync(s => Runs(s, "a", group) || Runs(s, "b", group), $"{group} runs"), "a", group))
                 continue;
             await DoAsync(OperationKind.Move, new { group, target = "a" });
-            await DoAsync(OperationKind.Move, new { group });
+            await DoAsync(OperationKind.Release, new { group });
         }
     }
 

@@ -124,7 +124,7 @@ public sealed class RealDowntimeTests(ITestOutputHelper output)
     private static async Task MoveAsync(RealCluster cluster, string target)
     {
         await cluster.DoAsync(OperationKind.Move, new { group = "vip", target });
-        await cluster.DoAsync(OperationKind.Move, new { group = "vip" });
+        await cluster.DoAsync(OperationKind.Release, new { group = "vip" });
     }
 
     private static async Task<IReadOnlyList<Incident>> IncidentsAsync(RealCluster cluster) =>

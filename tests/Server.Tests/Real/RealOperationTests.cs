@@ -58,9 +58,11 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
         await FailsAsync(OperationKind.Move, new { group = "job", target = "b" });
         await cluster.UntilAsync(s => RealCluster.Runs(s, "a", "job"), "job is back");
         await cluster.DoAsync(OperationKind.Cleanup, new { group = "job", node = "b" });
-        await FailsAsync(OperationKind.Standby, new { node = "a" });
+        using var standby = await cluster.Api.PostAsJsonAsync("clusters/real/actions/standby", new { node = "a" });
+        var undone = await cluster.EndedAsync((await standby.Content.ReadFromJsonAsync<ClusterOperation>())!.Id);
+        Assert.StartsWith("The action is undone. job failed to start on b, at resource program: ", undone.Error, StringComparison.Ordinal);
+        Assert.True(cluster.Job.Runs(1));
         cluster.Job.Repair(2);
-        await cluster.DoAsync(OperationKind.Online, new { node = "a" });
         await cluster.DoAsync(OperationKind.Cleanup, new { group = "job", node = "b" });
         await cluster.DoAsync(OperationKind.Move, new { group = "vip", target = "a" });
         await cluster.DoAsync(OperationKind.Move, new { group = "job", target = "a" });
@@ -95,7 +97,9 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
             s => s.Nodes.SelectMany(n => n.Report!.Placement).Any(p => p.Candidates.Any(c => c.Reason == "standby")), "the plan has it");
         var withoutJob = PortalFixture.Json(cluster.Topology with { Groups = [cluster.Topology.Groups[0]] });
         await RefusedAsync(HttpMethod.Post, "actions/standby", JsonContent.Create(new { node = "a" }), "program");
-        await RefusedAsync(HttpMethod.Post, "actions/move", JsonContent.Create(new { group = "job", target = "b" }), "b is in standby");
+        using var move = await cluster.Api.PostAsJsonAsync("clusters/real/actions/move", new { group = "job", target = "b" });
+        Assert.Equal(409, (int)move.StatusCode);
+        Assert.Contains("b is in standby", await move.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         await RefusedAsync(HttpMethod.Put, "topology", withoutJob, "program");
         await cluster.UntilAsync(s => WeightOf(s) == 1, "the real server takes connections");
         await RefusedAsync(HttpMethod.Delete, "virtual-services/http/real-servers/10.88.0.4:80", body: null, "http");

@@ -75,7 +75,7 @@ public sealed class RealReadinessTests(ITestOutputHelper output)
             if (RealCluster.Runs(status, "a", group))
                 continue;
             await cluster.DoAsync(OperationKind.Move, new { group, target = "a" });
-            await cluster.DoAsync(OperationKind.Move, new { group });
+            await cluster.DoAsync(OperationKind.Release, new { group });
         }
     }
 }

@@ -113,7 +113,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
         var errors = string.Join(' ', nodes.Except(done, StringComparer.Ordinal)
             .Select(node => answers.GetValueOrDefault(node)?.Result.Error ?? NoAnswer(node)));
         var unknown = silent.Count > 0 ? NoAnswer(string.Join(", ", silent)) : null;
-        var text = done.Count > 0 ? $"Cleaning up {command.Group} on {string.Join(", ", done)}. status shows the result." : null;
+        var text = done.Count > 0 ? $"Cleaning up {command.Group} on {string.Join(", ", done)}." : null;
         return errors.Length > 0
             ? new ControlResponse(false, Error: string.Join(' ', new[] { text, errors, unknown }.Where(part => part?.Length > 0)))
             : new ControlResponse(true, (text ?? $"Found no failure of {command.Group} to clean up.") + "\n", Note: unknown);

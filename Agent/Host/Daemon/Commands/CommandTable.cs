@@ -18,7 +18,8 @@ internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
     Replacement replacement, DraftChecker drafts, CoordinatedCopies copies, Func<IReadOnlyList<SupportFile>> supportFiles,
     Func<Redactor> secrets, AlertHook alerts, RecoverySteps recovery,
-    UnservedGroups unserved, MemberCommands members, ConnectionLister connections, RolloutDriver rollouts, PeerClocks clocks)
+    UnservedGroups unserved, MemberCommands members, ConnectionLister connections, RolloutDriver rollouts, ActionDriver actions,
+    PeerClocks clocks)
     : ICommandExecutor
 {
     private readonly Row[] _rows =
@@ -60,6 +61,7 @@ internal sealed class CommandTable(
         new(FileRecord.Verb, Member: _ => members.FileRecord()),
         new(Members.AskVerb, Socket: call => members.Ask(call.Request, call.AsMember)),
         new(RolloutDriver.Verb, Socket: call => rollouts.Answer(call.Request), Member: c => new(rollouts.AnswerMember(c, node))),
+        new(ActionDriver.Verb, Socket: call => actions.Answer(call.Request)),
         new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
         new(CutOverStep.Verb, Portal: cutOver.StepFromPortalAsync, Socket: call => control.CutOver(call.Command),

@@ -27,7 +27,7 @@ public static class CheckNow
         if (servers.Count > MostServers)
             findings.Add($"{servers.Count - MostServers} more were not checked. Name a real server to check it.");
         var failed = results.Where(result => !result.Outcome.Ok).Select(result => result.Server);
-        return CommandResult.Found(ok: true, findings) with { FailedServers = [.. failed] };
+        return CommandResult.Found(ok: servers.Count <= MostServers, findings) with { FailedServers = [.. failed] };
     }
 
     private static async Task<(string Server, CheckOutcome Outcome)> RunAsync(

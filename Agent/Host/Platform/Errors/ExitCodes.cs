@@ -20,4 +20,7 @@ public static class ExitCodes
 
     /// <summary>check-config found errors.</summary>
     public const int ConfigErrors = 4;
+
+    /// <summary>The time of --timeout has passed.</summary>
+    public const int TimedOut = 8;
 }

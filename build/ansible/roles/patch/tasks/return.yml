@@ -5,8 +5,9 @@
   loop: "{{ clusterportal_own_node + clusterportal_used_addresses | reject('in', clusterportal_undrain_addresses) | list }}"
   register: clusterportal_now
   until: >-
-    clusterportal_now.rc not in [1, 3] or
+    clusterportal_now.rc not in [1, 3] or clusterportal_now.stderr is search(clusterportal_idle_as_before) or
     (clusterportal_now.rc == 1 and clusterportal_now.attempts * 120 >= clusterportal_timeout | int)
+  failed_when: clusterportal_now.rc != 0 and clusterportal_now.stderr is not search(clusterportal_idle_as_before)
   retries: "{{ clusterportal_retries }}"
   delay: 3
   changed_when: true
@@ -18,6 +19,7 @@
     label: "{{ item.service }} {{ item.server }}"
   register: clusterportal_now
   until: clusterportal_now.rc != 3
+  failed_when: clusterportal_now.rc != 0 and clusterportal_now.stderr is not search(clusterportal_idle_as_before)
   retries: "{{ clusterportal_retries }}"
   delay: 3
   changed_when: true

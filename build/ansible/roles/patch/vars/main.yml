@@ -12,6 +12,8 @@ clusterportal_servers: "{{ clusterportal_entries | rejectattr('drained') }}"
 clusterportal_used_addresses: "{{ clusterportal_servers | map(attribute='address') | unique }}"
 # What an operator has drained stays drained. in-service would end every drain of an address, so undrain returns its other servers.
 clusterportal_undrain_addresses: "{{ clusterportal_entries | selectattr('drained') | map(attribute='address') }}"
+# A return fails if the machine gets no clients afterwards. With these reasons, it got none before the run either.
+clusterportal_idle_as_before: stays in standby, because out-of-service did not|its weight is 0, or its check is off
 # An operator's own silence of the node stays as it is.
 clusterportal_silenced: >-
   {{ (clusterportal_before.results[2].stdout | from_json).silences | selectattr('node', 'defined')
