@@ -83,7 +83,7 @@ internal static class Examples
             { "name": "ipmi", "agent": "fence_ipmilan", "nodes": ["lvs-master"], "parameters": { "ip": "192.168.2.10" } }
             """),
         "pingGroups" => new("gateway", """{ "addresses": ["192.168.2.1"] }""", """{ "name": "router", "addresses": ["192.168.2.1"] }"""),
-        _ => new("192.168.2.252:80", """{ "weight": 2 }""", """{ "name": "web3", "address": "192.168.2.249" }"""),
+        _ => new("192.168.2.252:80", """{ "upperThreshold": 1000 }""", """{ "name": "web3", "address": "192.168.2.249" }"""),
     };
 
     /// <param name="Name">The part that is read, patched and removed.</param>

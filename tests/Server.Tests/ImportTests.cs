@@ -65,11 +65,12 @@ public sealed class ImportTests(PortalFixture portal) : IDisposable
     [Fact]
     public async Task A_form_takes_answers_and_a_dry_run_returns_no_secret()
     {
+        var ldirectord = Encoding.Unicode.GetBytes("\uFEFFvirtual=10.0.0.1:3306\r\n\tpasswd=\"hunter22\"\r\n");
         using var form = new MultipartFormDataContent
         {
             { new StringContent(Samples.Name()), "name" },
             { new StringContent("lb7"), "answers.name.director" },
-            { new ByteArrayContent(Encoding.Unicode.GetBytes("virtual=10.0.0.1:3306\r\n\tpasswd=\"hunter22\"\r\n")), "files", "pool" },
+            { new ByteArrayContent(ldirectord), "files", "pool" },
         };
         using var answer = await _admin.PostAsync("/api/v1/import?dryRun=true", form);
         var text = await answer.Content.ReadAsStringAsync();

@@ -60,7 +60,7 @@ internal static class AccessCommands
             Description = "Delete it even while it holds VIPs. Its agents continue without the portal.",
         };
         var node = new Argument<string>("node") { Description = "The node." };
-        var token = new Argument<string>("token") { Description = "The token's name or id; \"get tokens\" lists them." };
+        var token = new Argument<string>("id") { Description = "The token's id or name; \"get tokens\" lists them." };
         var enrolment = new Argument<Guid>("id") { Description = "The token's id; \"get enrollment-tokens\" lists them." };
         var user = new Argument<string>("name") { Description = "The user." };
         return new Command("delete", "Delete a cluster or a user, or revoke an agent or a token.")

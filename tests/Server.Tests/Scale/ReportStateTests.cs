@@ -16,6 +16,7 @@ public sealed class ReportStateTests
         "Table.Services.ReadAt", "Table.Services.Destinations.ActiveConnections", "Table.Services.Destinations.InactiveConnections",
         "Table.Services.Destinations.PersistentConnections", "Table.Services.Destinations.Statistics", "Checks.At", "Checks.DurationMs",
         "Checks.FailuresInARow", "Pings.RoundTripMs", "Observations.AnsweredAt", "Resources.At", "FenceDevices.At",
+        "Peers.LastWord", // never sent
     ];
 
     [Fact]

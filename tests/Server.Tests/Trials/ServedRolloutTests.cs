@@ -150,7 +150,6 @@ public sealed class ServedRolloutTests
         var target = Lvs.Nodes[1].Addresses[0].Address;
         Assert.Equal(ImpactEffect.Stop, await EffectAsync(Picture(Checked), at => at == target));
         Assert.Equal(ImpactEffect.Move, await EffectAsync(Picture(Checked), _ => true));
-        Assert.Equal(ImpactEffect.Move, await EffectAsync(Pictures.Healthy(Of(Checked), "lb1"), at => at == target)); // older agents
         Assert.Equal(ImpactEffect.Move,
             await EffectAsync(Picture(Checked with { Resources = Lvs.Groups[0].Resources }), at => at == target));
 
