@@ -29,7 +29,9 @@ internal static class ChangeCommands
         // Standard input may be anybody's file, so it is not remembered.
         var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
         var applied = TopologyInput.Read(file);
-        var meant = applied.ApplyTo(session.Topology);
+        // A JSON export has no stamp of its own, and its "disabled: false" is not meant to start a group.
+        var isRestore = file.IsJson && session.Bases.ExportOf(file)?.Fits(applied.Json) == true;
+        var meant = isRestore ? applied.RestoreTo(session.Topology) : applied.ApplyTo(session.Topology);
         foreach (var kept in applied.Kept(meant))
             Terminal.Note($"warning: {kept.Message}");
         var (plan, revision) = await session.ApplyAsync(meant, file: file);

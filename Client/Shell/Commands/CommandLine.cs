@@ -43,6 +43,10 @@ internal sealed class CommandLine(string program, INodeProgram node)
             return (int)(arguments.Count == 0 && IsAgent ? ExitCode.Usage : ExitCode.Ok);
         }
 
+        // The runtime has put this character in the place of bytes that are not UTF-8, so the value would be stored damaged.
+        if (arguments.Any(argument => argument.Contains('\uFFFD', StringComparison.Ordinal)))
+            return Report(new(ExitCode.Usage, "An argument is not UTF-8. Set the terminal to UTF-8, or convert the script with iconv."));
+
         // A node's own commands take neither --cluster nor --output, and ipvs passes -c and -o on.
         var own = node.Commands().Where(command => command.Name == CommandIn(arguments)).ToList();
         var parsed = Parse(own.Count > 0 ? Root(own) : Build(), arguments);

@@ -180,7 +180,9 @@ public sealed class RoutineChangeTests : IDisposable
         File.WriteAllText(Pair.PathOf("now.yaml"), Export(1));
         Pair.Command(1, $"plan --check -f {Pair.PathOf("now.yaml")}");
         Assert.Contains("--allow stop", Pair.Command(1, "edit --set /groups/vip/disabled=true", exitCode: 7));
+        File.WriteAllText(Pair.PathOf("now.json"), Pair.Command(1, "export --format json"));
         Pair.Command(1, "stop vip");
+        Assert.Contains("vip stays stopped", Pair.Command(1, $"apply -f {Pair.PathOf("now.json")}"));
         Pair.Until(() => !Pair.Holds(1) && !Pair.Holds(2), "the VIP stays");
         File.AppendAllText(Pair.PathOf("now.yaml"), "description: edited");
         Assert.Contains("\"impacts\"", Pair.Command(1, $"plan --check -o json -f {Pair.PathOf("now.yaml")}", exitCode: 10));
@@ -217,7 +219,7 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.Contains("is valid", Pair.Run(1, $"{validate} {Pair.PathOf("edit.yaml")}"));
         Assert.EndsWith("exit 4", Pair.Run(1, $"{validate} {Pair.PathOf("secret")} 2>&1 || echo exit $?").TrimEnd());
         Assert.Matches("(?s)b: 10.88.0.3:80 is up.*b: 10.88.0.99:80 is down", Pair.Command(1, "run-check web --node b", exitCode: 1));
-        Assert.Contains("No node runs the director of web", Pair.Command(1, "connections web", exitCode: 1));
+        Assert.Contains("No node runs the director of web", Pair.Command(1, "connections web", exitCode: 7));
         Assert.Contains("must be an IP address", Pair.Command(1, "connections web --client me", exitCode: 4));
     }
 

@@ -60,6 +60,10 @@ public sealed class EverydayQuestionTests(PortalFixture portal) : IAsyncLifetime
         await _user.FailsAsync(2, "--since takes a time", "events", _name, "--since", "last night");
     }
 
+    [Fact]
+    public Task An_argument_that_was_not_UTF8_is_refused() =>
+        _user.FailsAsync(2, "not UTF-8", "add", "hook", "/bin/echo f\uFFFDr", "-c", _name);
+
     [Theory]
     [InlineData("30m", 30)]
     [InlineData("12h", 12 * 60)]

@@ -35,7 +35,8 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         await _user.OkAsync("maintenance", "c");
         Assert.Matches(@"\nc +maintenance ", await _user.OkAsync("get", "nodes"));
         await _user.OkAsync("end-maintenance", "c");
-        await _user.OkAsync("drain", "http", "10.88.0.4:80");
+        await _user.FailsAsync(7, "no real server is left", "drain", "http", "10.88.0.4:80");
+        await _user.OkAsync("drain", "http", "10.88.0.4:80", "--allow", "stop");
         Assert.Equal(1, (int)(await _user.JsonAsync("get", "services"))[0]!["drained"]!);
         Assert.Matches(@"\nhttp +10\.88\.0\.4:80 +true ", await _user.OkAsync("get", "real-servers"));
         await _user.OkAsync("undrain", "http", "10.88.0.4:80");
