@@ -109,14 +109,16 @@ public sealed partial class AdmissionService(
             return new(new(null, outdated), Outlook.Harmless);
         // The nodes' checks can take seconds, and do not depend on other requests.
         var review = consent.AllowsAll ? DraftReview.None : await plans.For(cluster).ReviewAsync(draft, cancellationToken);
-        var (before, status) = (cluster.Head, cluster.Snapshots.Now);
+        var before = cluster.Head;
+        var status = cluster.Snapshots.Now;
         var admitted = await AdmitAsync(edit.Cluster, consent,
             (there, cancel) => there.Head.ETag == edit.ETag
                 ? plans.For(there).OutlookAsync(draft, review, cancel)
                 : Task.FromResult(Outlook.Harmless), // the save answers that it is outdated
             there =>
             {
-                (before, status) = (there.Head, there.Snapshots.Now);
+                before = there.Head;
+                status = there.Snapshots.Now;
                 return save();
             }, cancellationToken);
         var after = cluster.Head;

@@ -45,7 +45,8 @@ public sealed partial class ChangeWatch(RolloutServices portal, IHostApplication
 
     private async Task WatchAsync(PlainChange change)
     {
-        var (before, after) = (change.Before, change.After);
+        var before = change.Before;
+        var after = change.After;
         var plan = new TopologyPlan(change.Problems, TopologyDiff.Compute(before.Topology, after.Topology))
         {
             Impacts = change.Outlook.Impacts,

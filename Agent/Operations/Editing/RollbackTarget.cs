@@ -14,7 +14,8 @@ internal static class RollbackTarget
     /// <param name="previous">The revision before the current one.</param>
     public static ClusterTopology Of(ClusterTopology old, ClusterTopology current, ClusterTopology previous)
     {
-        var (kept, now) = (WorkInProgress.Keep(old, current), CanonicalJson.Write(current));
+        var kept = WorkInProgress.Keep(old, current);
+        var now = CanonicalJson.Write(current);
         return CanonicalJson.Write(kept) == now && CanonicalJson.Write(WorkInProgress.Keep(previous, current)) == now ? old : kept;
     }
 

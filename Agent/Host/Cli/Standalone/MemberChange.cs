@@ -69,7 +69,8 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
             ErasesChanges = erased.Count > 0,
             NamedStop = NamedStop,
         };
-        var isRefused = !IsDryRun && (Approval.IsStrict || (shown.ErasesChanges && !Approval.Asks && !Approval.AllowsAll));
+        var erasesUnasked = shown.ErasesChanges && !Approval.Asks && !Approval.AllowsAll;
+        var isRefused = !IsDryRun && (Approval.IsStrict || erasesUnasked);
         var printed = isRefused ? shown with { Objections = [] } : shown; // the refusal lists them
         Print(PlanView.Warnings(shown.Plan, ShowsAllWarnings,
             Source is not null ? null : TopologyFile.Edited(CanonicalJson.Write(Secrets.Hide(draft))).Describe));
