@@ -54,6 +54,26 @@ public sealed class RunningDatabaseTests : IDisposable
     }
 
     [Fact]
+    public async Task A_second_start_leaves_no_process_that_could_take_over_after_the_stop()
+    {
+        _data.UnixFileMode |= UnixFileMode.OtherExecute;
+        var (directory, slowBin) = (Path.Combine(_data.FullName, "pg"), _data.CreateSubdirectory("bin").FullName);
+        var (slowPostgres, began) = (Path.Combine(slowBin, "postgres"), Path.Combine(directory, "began"));
+        var script = $"#!/bin/sh\nsleep 2\ntouch {began}\nexec {PrivatePostgres.FindBin()}/postgres \"$@\"\n";
+        await File.WriteAllTextAsync(slowPostgres, script);
+        Tool.Run("chmod", "755", slowBin, slowPostgres);
+        await using var first = await PrivatePostgres.StartAsync(directory, durable: false);
+
+        await using (var second = await PrivatePostgres.StartAsync(directory, bin: slowBin))
+        {
+            second.StopsAdopted = false;
+            Assert.True(File.Exists(began), "the second postgres has yet to look at the lock file");
+        }
+
+        Assert.NotNull(await PrivatePostgres.FindRunningAsync(directory, CancellationToken.None));
+    }
+
+    [Fact]
     public async Task The_private_database_logs_its_own_messages_and_no_values()
     {
         _data.UnixFileMode |= UnixFileMode.OtherExecute;
