@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Topology;
 
@@ -23,6 +24,7 @@ internal static partial class UndecodableLines
         foreach (var line in refused)
         {
             var inValue = WithoutComments(line).IndexOf(SourceFile.Replacement, StringComparison.Ordinal);
+            line.Retract(ImportOutcome.Error); // the readers have spoken of a garbled value
             line.Error(Math.Max(inValue, 0) + 1, InputText.NotUtf8);
         }
     }

@@ -70,7 +70,8 @@ public class UndecodableLineTests
             Assert.Null(report.Topology);
             var refused = Assert.Single(report.Lines, one => one.Message.Contains("iconv", StringComparison.Ordinal));
             Assert.Equal((name, line, ImportOutcome.Error), (refused.File, refused.Line, refused.Outcome));
-            Assert.DoesNotContain("hunter2", refused.Text + refused.Message, StringComparison.Ordinal);
+            Assert.Equal(InputText.NotUtf8.ToString(), refused.Message);
+            Assert.DoesNotContain("hunter2", refused.Text, StringComparison.Ordinal);
         }
     }
 
