@@ -10,7 +10,7 @@ public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<stri
 {
     private const int MostLines = 50;
 
-    /// <value>One for each line, except for lines that a portal before 0.3.0 queued.</value>
+    /// <value>One for each line, unless the message is plain text, such as the mail server's test.</value>
     public IReadOnlyList<Notice> Notices { get; init; } = [];
 
     private Func<string, string> Translate { get; init; } = english => english;

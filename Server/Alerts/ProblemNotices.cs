@@ -18,7 +18,7 @@ internal sealed class ProblemNotices(IAlertWording words)
         // The problem's message has only the code of a node's warning, and 0.2.0 stored no message.
         var summary = !alert.Data.ContainsKey("warning") && alert.Data.TryGetValue("message", out var message) ? message
             : words.Describe(new(0, cluster, "portal", 0, alert.OpenedAt, EventKind.AlertOpened, EventSeverity.Error, alert.Data));
-        var since = alert.Data.TryGetValue("since", out var at) ? DateTimeOffset.Parse(at, CultureInfo.InvariantCulture) : alert.OpenedAt;
+        var since = DateTimeOffset.Parse(alert.Data["since"], CultureInfo.InvariantCulture);
         return new(id, Notice.Firing, alert.Kind, alert.Severity(), alert.Subject, words.Translate(summary), since)
         {
             Item = alert.Item,

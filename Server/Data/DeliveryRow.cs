@@ -21,8 +21,8 @@ public sealed class DeliveryRow
 
     public List<string> Lines { get; set; } = [];
 
-    /// <value>A JSON array with a <see cref="Notice"/> for each line; null if a portal before 0.3.0 queued the message.</value>
-    public string? Notices { get; set; }
+    /// <value>A JSON array with a <see cref="Notice"/> for each line.</value>
+    public string Notices { get; set; } = "[]";
 
     /// <value>It only keeps alerts firing that were sent before.</value>
     public bool Repeats { get; init; }
@@ -36,5 +36,5 @@ public sealed class DeliveryRow
 
     public string? Error { get; set; }
 
-    internal List<Notice> ReadNotices() => Notices is null ? [] : StoredJson.Read<List<Notice>>(Notices);
+    internal List<Notice> ReadNotices() => StoredJson.Read<List<Notice>>(Notices);
 }

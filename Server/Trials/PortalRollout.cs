@@ -50,7 +50,7 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
     public async Task<RevisionInfo?> FindRollbackAsync()
     {
         var next = await portal.Revisions.FindAsync(run.ClusterId, baseline.Revision + 1, CancellationToken.None);
-        var before = await portal.Revisions.FindAsync(run.ClusterId, baseline.RollbackTarget(), CancellationToken.None);
+        var before = await portal.Revisions.FindAsync(run.ClusterId, baseline.InForce, CancellationToken.None);
         if (next is not { Info.By: Author } found || before is not { Topology: var previous })
             return null;
         var restored = SecretMark.AddTo(previous, SecretMark.In(found.Topology));
@@ -79,8 +79,8 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
         var head = Cluster.Head;
         if (head.Revision.Number != baseline.Revision)
             return new CommandResult(Ok: true); // the next standing tells what has replaced it
-        var before = await portal.Revisions.FindAsync(run.ClusterId, baseline.RollbackTarget(), CancellationToken.None)
-            ?? throw new OperationFailedException($"There is no revision {baseline.RollbackTarget()} to go back to.");
+        var before = await portal.Revisions.FindAsync(run.ClusterId, baseline.InForce, CancellationToken.None)
+            ?? throw new OperationFailedException($"There is no revision {baseline.InForce} to go back to.");
         var why = Sentence.Text($"revision {baseline.Revision} rolled back: {harm}");
         var edit = new TopologyEdit(new Actor(Author, Roles.Admin), head.Name, before.Topology, head.ETag, why)
         {
@@ -138,7 +138,7 @@ internal sealed class PortalRollout(RolloutServices portal, OperationRun run, St
     {
         foreach (var step in run.Now.Steps.Where(s => s.State == OperationState.Running))
             run.Step(step.Name, OperationState.RolledBack);
-        run.Phase($"revision {number}", OperationState.Done, $"as revision {baseline.RollbackTarget()}");
+        run.Phase($"revision {number}", OperationState.Done, $"as revision {baseline.InForce}");
     }
 
     private async Task AnnounceAsync(Sentence harm)

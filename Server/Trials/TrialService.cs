@@ -77,8 +77,8 @@ public sealed class TrialService(RolloutServices portal, OperationRunner runner)
     /// <summary>Long after the rollback, a move would surprise everybody. The rollout's own pins must still go.</summary>
     private static StagedBaseline WithPinnedOwnersOnly(StagedBaseline baseline)
     {
-        var pinned = baseline.Owners?.Where(owner => baseline.Pinned.Contains(owner.Key, StringComparer.Ordinal));
-        return baseline with { Owners = pinned?.ToDictionary(StringComparer.Ordinal) };
+        var pinned = baseline.Owners.Where(owner => baseline.Pinned.Contains(owner.Key, StringComparer.Ordinal));
+        return baseline with { Owners = pinned.ToDictionary(StringComparer.Ordinal) };
     }
 
     /// <summary>What the last portal stored may lag behind what it did.</summary>

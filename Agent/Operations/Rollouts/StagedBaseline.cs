@@ -8,16 +8,14 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
 
-/// <summary>
-/// A staged rollout, as the portal stores it. Portals of 0.2.0 read and write the required properties too.
-/// </summary>
+/// <summary>A staged rollout, as the portal stores it.</summary>
 internal sealed record StagedBaseline : HarmBaseline
 {
     /// <summary>A deadtime that was far too long by mistake must not slow down its own correction.</summary>
     private const int LongestOldDeadtimeMs = 10_000;
 
-    /// <value>See <see cref="Data.ClusterHead.LastInForce"/>. Null: stored by 0.2.0 or earlier.</value>
-    public long? InForce { get; init; }
+    /// <value>The revision that a rollback returns to. After an unfinished rollout, it is not the one before.</value>
+    public long InForce { get; init; }
 
     /// <value>How long a node is watched after it has taken the revision: a loss needs deadtime to show, and a report a second to come.</value>
     public required TimeSpan Watch { get; init; }
@@ -26,13 +24,11 @@ internal sealed record StagedBaseline : HarmBaseline
 
     public IReadOnlyList<NewServer> NewServers { get; init; } = [];
 
-    /// <value>By group. Null: stored by 0.4.0 or earlier.</value>
-    public IReadOnlyDictionary<string, string>? Owners { get; init; }
+    /// <value>By group.</value>
+    public IReadOnlyDictionary<string, string> Owners { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <value>The groups that the move back may have pinned.</value>
     public IReadOnlyList<string> Pinned { get; init; } = [];
-
-    public long RollbackTarget() => InForce ?? Revision - 1;
 
     /// <summary>Where the next portal goes on, if it finds the revision that has undone this one.</summary>
     public RolloutProgress ProgressAfter(long rollback) => new(RolloutPhase.MovingBack, [], Pinned) { Rollback = rollback };
@@ -61,6 +57,7 @@ internal sealed record StagedBaseline : HarmBaseline
         return new()
         {
             Revision = revision,
+            InForce = revision - 1,
             StartedAt = status.At,
             Staging = Staging.Of(view, delta),
             Peers = nodes.ToDictionary(r => r.Node,

@@ -25,7 +25,7 @@ internal sealed class StagedPolicy(StagedBaseline baseline) : IRolloutPolicy
 
     private Stage? _stage;
 
-    public IReadOnlyDictionary<string, string> Owners => baseline.Owners ?? new Dictionary<string, string>(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, string> Owners => baseline.Owners;
 
     public void JudgeAnew() => _stage = null;
 

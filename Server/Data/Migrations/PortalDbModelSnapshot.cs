@@ -512,6 +512,7 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnName("state");
 
                     b.Property<string>("Notices")
+                        .IsRequired()
                         .HasColumnType("text")
                         .HasColumnName("notices");
 

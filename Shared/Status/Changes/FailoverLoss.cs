@@ -39,7 +39,7 @@ internal sealed class FailoverLoss(HarmBaseline before, HarmScope scope, Cluster
                 condition.Group == one.Name && condition.State == ConditionState.Pending))
             && !view.Status.Topology.Nodes.Any(node => node.Name == c.Node && node.Standby)
             && _reserves.Contains(HarmBaseline.Fault("standby", c.Node, one.Name))
-            && before.Known?.Contains(HarmBaseline.Fault(c.Reason, c.Node), StringComparer.Ordinal) != true) == true
+            && !before.Known.Contains(HarmBaseline.Fault(c.Reason, c.Node), StringComparer.Ordinal)) == true
         where LacksStandby(one)
         let awaitsClone = updated.SelectMany(report => report.Groups)
             .Any(needed => needed.State == GroupState.Starting && one.Declared.Constraints.Any(c => c.Group == needed.Group))

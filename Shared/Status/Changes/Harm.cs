@@ -7,7 +7,7 @@ namespace ClusterPortal.Shared.Status.Changes;
 public sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView view)
 {
     private readonly GroupActivity _activity = new(scope, view);
-    private readonly HashSet<string> _known = new(before.Known ?? [], StringComparer.Ordinal);
+    private readonly HashSet<string> _known = new(before.Known, StringComparer.Ordinal);
     private readonly HashSet<string> _running = new(before.Running, StringComparer.Ordinal);
     private readonly HashSet<string> _altered = new(scope.Altered.Groups, StringComparer.Ordinal);
     private readonly HashSet<string> _served = new(before.Served, StringComparer.Ordinal);
@@ -65,7 +65,7 @@ public sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView view)
     }
 
     private IEnumerable<HarmFinding> OfOldGroups() =>
-        from name in before.Ran ?? before.Running
+        from name in before.Ran
         let states = view.Reports.SelectMany(r => r.Groups).Where(g => g.Group == name).Select(g => g.State).ToList()
         where !states.Contains(GroupState.Started) && view.OwnerOf(name) is null && !MayRunUnseen(name)
         select new HarmFinding(
@@ -89,7 +89,7 @@ public sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView view)
     private bool Counts(ClusterProblem problem) => problem.SubjectKind switch
     {
         _ when IsDown(problem) => _running.Contains(problem.Subject),
-        _ when before.Known is null || IsKnown(problem) => false,
+        _ when _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item)) => false,
         SubjectKind.Group => _running.Contains(problem.Subject),
         SubjectKind.Service => _served.Contains(problem.Subject),
         SubjectKind.FenceDevice => scope.Altered.FenceDevices.Contains(problem.Subject, StringComparer.Ordinal),
@@ -112,11 +112,6 @@ public sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView view)
         SubjectKind.Service => view.Served.OfService(problem.Subject) is { } service && _activity.IsBusy(service.Group),
         _ => false,
     };
-
-    /// <summary>A baseline that a portal of 0.3.0 stored has keys without items.</summary>
-    private bool IsKnown(ClusterProblem problem) =>
-        _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item))
-        || _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject));
 
     /// <summary>An observer may have tried a new address or port before the owner had it, and tries again only after a pause.</summary>
     private bool AwaitsRetry(ClusterProblem problem) =>

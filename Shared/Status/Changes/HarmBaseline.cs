@@ -20,11 +20,11 @@ public record HarmBaseline
     /// <value>The virtual services that the revision wants served, except those that were down already.</value>
     public required IReadOnlyList<string> Served { get; init; }
 
-    /// <value>The groups that ran, by their old names. Null: as <see cref="Running"/>.</value>
-    public IReadOnlyList<string>? Ran { get; init; }
+    /// <value>The groups that ran, by their old names. They must run on until the last node has the revision.</value>
+    public IReadOnlyList<string> Ran { get; init; } = [];
 
-    /// <value>The keys of the harmful problems, and of <see cref="Fault"/>. Null: stored by 0.2.0 or earlier.</value>
-    public IReadOnlyList<string>? Known { get; init; }
+    /// <value>The keys of the harmful problems, and of <see cref="Fault"/>.</value>
+    public IReadOnlyList<string> Known { get; init; } = [];
 
     /// <value>What a failover relied on, as keys of <see cref="Fault"/>: each group's standbys, and each node's fence devices.</value>
     public IReadOnlyList<string> Reserves { get; init; } = [];

@@ -8,7 +8,7 @@ namespace ClusterPortal.Shared.Status.Changes;
 internal sealed class NodeHarm(HarmBaseline before, HarmScope scope, ClusterView view)
 {
     private readonly GroupActivity _activity = new(scope, view);
-    private readonly HashSet<string> _known = new(before.Known ?? [], StringComparer.Ordinal);
+    private readonly HashSet<string> _known = new(before.Known, StringComparer.Ordinal);
     private readonly HashSet<string> _running = new(before.Running, StringComparer.Ordinal);
     private readonly HashSet<string> _altered = new(scope.Altered.Groups, StringComparer.Ordinal);
 
@@ -77,7 +77,7 @@ internal sealed class NodeHarm(HarmBaseline before, HarmScope scope, ClusterView
     private IEnumerable<HarmFinding> Warnings(NodeReport report) =>
         from warning in report.Warnings
         let code = NodeWarning.CodeOf(warning)
-        where before.Known is not null && !_known.Contains(HarmBaseline.Fault(code, report.Node))
+        where !_known.Contains(HarmBaseline.Fault(code, report.Node))
         where code is NodeWarning.DuplicateAddress or NodeWarning.RouteShadowed ? _altered.Count > 0
             : code == NodeWarning.PathUnusable && scope.MayReplacePaths
                 && view.Status.Topology.Paths.All(path => WarningDescriptors.Names(report.Warnings, code, path.Name))

@@ -13,7 +13,7 @@ internal sealed record Mutant
         ["owners get a revision one by one"] =
             new() { Baseline = b => b with { Staging = b.Staging with { Groups = [], Placement = false } } },
         ["only groups that ran under the same name are judged"] =
-            new() { Baseline = b => b with { Running = [.. b.Running.Intersect(b.Ran!, StringComparer.Ordinal)] } },
+            new() { Baseline = b => b with { Running = [.. b.Running.Intersect(b.Ran, StringComparer.Ordinal)] } },
         ["the watch ends before the first monitor"] =
             new() { Baseline = b => b with { Staging = b.Staging with { FirstMonitors = default } } },
         ["a plan ignores the actions that were admitted before it"] = new() { Status = status => status with { Operations = [] } },

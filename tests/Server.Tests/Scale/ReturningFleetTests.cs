@@ -122,9 +122,10 @@ public sealed class ReturningFleetTests(PortalFixture portal)
                 $$"""
                 INSERT INTO events (cluster_id, node, "order", at, kind, severity, data)
                 SELECT '{{id}}', '{{name}}', n, now(), '{{EventKind.PathUp}}', 0, '{}' FROM generate_series(1, 5010) n;
-                INSERT INTO alerts (cluster_id, kind, subject, opened_at, data) VALUES ('{{id}}', 'test', '{{name}}', now(), '{}');
-                INSERT INTO alert_deliveries (cluster_id, recipient_key, recipient, at, lines, state, attempts, next_attempt)
-                SELECT '{{id}}', '', '{{name}}', now(), ARRAY[n::text], 'delivered', 1, now() FROM generate_series(1, 12) n
+                INSERT INTO alerts (cluster_id, kind, subject, opened_at, data)
+                VALUES ('{{id}}', 'test', '{{name}}', now(), jsonb_build_object('since', now()));
+                INSERT INTO alert_deliveries (cluster_id, recipient_key, recipient, at, lines, notices, state, attempts, next_attempt)
+                SELECT '{{id}}', '', '{{name}}', now(), ARRAY[n::text], '[]', 'delivered', 1, now() FROM generate_series(1, 12) n
                 """);
             for (var i = 0; i < 22; i++)
             {

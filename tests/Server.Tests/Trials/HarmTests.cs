@@ -108,10 +108,13 @@ public sealed class HarmTests
     }
 
     [Fact]
-    public void A_rollout_that_the_previous_release_began_is_judged_by_its_baseline()
+    public void A_rollout_that_an_old_portal_began_is_judged_by_its_migrated_baseline()
     {
         var stored = StoredJson.Read<StagedBaseline>(
-            """{"revision":2,"peers":{"lb2":["lb1"]},"quorate":["lb2"],"running":["vip"],"served":["http"],"watch":"00:00:05.5"}""");
+            """
+            {"revision":2,"inForce":1,"peers":{"lb2":["lb1"]},"quorate":["lb2"],
+             "running":["vip"],"ran":["vip"],"served":["http"],"watch":"00:00:05.5"}
+            """);
 
         Assert.Null(Judge(stored, Before, "lb2"));
         Assert.Equal(FindingKind.Suspect, Judge(stored, Before.With("lb1", r => r with { Groups = [] }), "lb2")?.Kind);

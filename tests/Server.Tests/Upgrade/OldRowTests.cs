@@ -1,23 +1,26 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Data.Migrations;
+using ClusterPortal.Server.Tests.Alerting;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.EntityFrameworkCore.Migrations.Operations;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace ClusterPortal.Server.Tests.Alerting;
+namespace ClusterPortal.Server.Tests.Upgrade;
 
-/// <summary>The migration of alerts that 0.2.0 or 0.3.0 has opened. Their cluster is not live, so nothing resolves them.</summary>
+/// <summary>The migration of rows that 0.2.0 or 0.3.0 has stored. Their cluster is not live, so nothing else changes them.</summary>
 [Collection(PortalCollection.Name)]
-public sealed class StoredAlertTests(PortalFixture portal) : IAsyncLifetime
+public sealed class OldRowTests(PortalFixture portal) : IAsyncLifetime
 {
     private readonly Guid _cluster = Guid.NewGuid();
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => portal.SqlAsync($"DELETE FROM alerts WHERE cluster_id = '{_cluster}'");
+    public Task DisposeAsync() =>
+        portal.SqlAsync($"DELETE FROM alerts WHERE cluster_id = '{_cluster}'; DELETE FROM operations WHERE cluster_id = '{_cluster}'");
 
     [Theory]
     [InlineData(ProblemCode.GroupDown, null, Notice.Critical)]
@@ -63,6 +66,37 @@ public sealed class StoredAlertTests(PortalFixture portal) : IAsyncLifetime
         Assert.Equal([null, "eth0"], (await MigrateAsync()).Select(alert => alert.Item));
     }
 
+    [Fact]
+    public async Task An_alert_without_a_start_began_when_it_was_opened()
+    {
+        await StoreAsync(ProblemCode.GroupDown, "vip", ("message", "Group vip is down."));
+
+        var alert = Assert.Single(await MigrateAsync());
+
+        Assert.Equal(alert.OpenedAt, new ProblemNotices(new PlainWording()).Firing("web", alert).StartedAt);
+    }
+
+    [Theory]
+    [InlineData("", 4, "vip")]
+    [InlineData("\"inForce\":2,\"ran\":[\"old\"],", 2, "old")]
+    public async Task An_unfinished_rollout_knows_its_way_back_and_what_ran(string stored, long inForce, string ran)
+    {
+        var context = $$"""{{{stored}}"revision":5,"peers":{},"quorate":[],"running":["vip"],"served":[],"watch":"00:00:05.5"}""";
+        await using var insert = Source.Command(
+            """
+            INSERT INTO operations (id, cluster_id, kind, state, started_at, document, context, owner, owned_until)
+            VALUES ($1, $1, 'apply', $2, now(), '{}', $3, $1, now() + interval '1 hour')
+            """,
+            _cluster, (int)OperationState.Running, context);
+        await insert.ExecuteNonQueryAsync();
+
+        await MigrateAsync();
+
+        await using var select = Source.Command("SELECT context FROM operations WHERE id = $1", _cluster);
+        var baseline = StoredJson.Read<StagedBaseline>((string)(await select.ExecuteScalarAsync())!);
+        Assert.Equal((5, inForce, ran), (baseline.Revision, baseline.InForce, Assert.Single(baseline.Ran)));
+    }
+
     private NpgsqlDataSource Source => portal.Services.GetRequiredService<NpgsqlDataSource>();
 
     private async Task StoreAsync(string kind, string subject, params (string Name, string? Value)[] data)
@@ -82,7 +116,7 @@ public sealed class StoredAlertTests(PortalFixture portal) : IAsyncLifetime
 
     private async Task<IReadOnlyList<ClusterAlert>> MigrateAsync()
     {
-        foreach (var step in new CompleteAlerts().UpOperations.Cast<SqlOperation>())
+        foreach (var step in new CompleteOldRows().UpOperations.Cast<SqlOperation>())
             await portal.SqlAsync(step.Sql);
         return (await portal.Services.GetRequiredService<AlertStore>().ReadAsync(_cluster, CancellationToken.None)).Open;
     }
