@@ -136,6 +136,8 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
     {
         await page.Keyboard.TypeAsync("/heartbeat paths");
         await Assertions.Expect(page.Locator("main nav ol mark").Filter(new() { HasText = "heartbeat paths" }).First).ToBeVisibleAsync();
+        // The hits of a part of the query may still be shown.
+        await Assertions.Expect(page.Locator("main nav ol a").First).ToHaveAttributeAsync("href", "manual/quorum#heartbeat-paths");
         await page.Keyboard.PressAsync("ArrowDown");
         await Assertions.Expect(page.Locator("main nav ol a").First).ToBeFocusedAsync();
         await page.Keyboard.PressAsync("Enter");

@@ -57,7 +57,7 @@ public sealed class Tour(Uri portal, string folder)
             {
                 found.AddRange(await LookAsync(session, view, stop));
             }
-            catch (TimeoutException e)
+            catch (Exception e) when (e is TimeoutException or PlaywrightException)
             {
                 found.Add($"{stop.Name}-{view}: {e.Message}");
             }
