@@ -57,13 +57,12 @@ public static class ImportText
         return answers;
     }
 
-    /// <summary>The lines of a file for <see cref="Answers"/>.</summary>
-    /// <exception cref="FormatException">An answer is not UTF-8.</exception>
+    /// <summary>The answers of a file, for <see cref="Answers"/>. Blanks and quotes around a value are no part of it.</summary>
+    /// <exception cref="FormatException">An answer is not UTF-8, or may end with a comment.</exception>
     public static string[] AnswerLines(string path, byte[] content)
     {
-        var lines = InputText.Lines(InputText.Read(content));
-        var damaged = Array.FindIndex(lines, line => IsAnswer(line) && line.Contains(InputText.Undecodable, StringComparison.Ordinal));
-        return damaged < 0 ? lines : throw new FormatException(InputText.NotUtf8At(path, damaged + 1).ToString());
+        var lines = InputText.Lines(InputText.Read(content)).Index().Where(line => IsAnswer(line.Item));
+        return [.. lines.Select(line => Unquoted(line.Item, path, line.Index + 1))];
     }
 
     /// <summary>The paths, with folders replaced by the files below them. Stops one file after the limit.</summary>
@@ -82,6 +81,19 @@ public static class ImportText
                 .Order(StringComparer.Ordinal)
                 : (IEnumerable<string>)[path]).Distinct(StringComparer.Ordinal).Take(ImportLimits.MaxFiles + 1),
         ];
+    }
+
+    private static string Unquoted(string line, string path, int number)
+    {
+        if (line.Contains(InputText.Undecodable, StringComparison.Ordinal))
+            throw new FormatException(InputText.NotUtf8At(path, number).ToString());
+        if (line.Split('=', 2, StringSplitOptions.TrimEntries) is not [var key, var value])
+            return line;
+        if (value is ['"', .., '"'] or ['\'', .., '\''])
+            return $"{key}={value[1..^1]}";
+        if (value.Contains(" #", StringComparison.Ordinal) || value.Contains("\t#", StringComparison.Ordinal))
+            throw new FormatException($"{path}, line {number}: Move the comment to its own line, or put a value with # in quotes.");
+        return $"{key}={value}";
     }
 
     private static bool IsAnswer(string line) => line.Trim() is not ([] or ['#', ..]);

@@ -30,7 +30,12 @@ public sealed partial class ServerConfTests
     [Theory]
     [InlineData("\uFEFF# saved on Windows\r\nmail:from = a#b\r\n", "a#b")]
     [InlineData("Mail__From=\"a # b\"\nhttps_proxy=x\nPGSSLROOTCERT=x\nDOTNET_gcServer=0\nLogging:LogLevel:Default=Debug", "a # b")]
+    [InlineData("  # indented\n \t\n\tMail:From = a b \t\r\n", "a b")]
+    [InlineData("Mail:From=\" a \"  ", " a ")]
     public void A_correct_file_causes_no_warning(string file, string sender) => Assert.Equal(sender + "\n", Launch(file));
+
+    [Fact]
+    public void A_file_in_UTF16_is_an_error_that_names_the_remedy() => Assert.Matches("UTF-16.*iconv.*\nexit 1\n$", Launch("a\0=\0b\0\n\0"));
 
     [Fact]
     public void A_Latin1_comment_does_not_hide_the_next_setting() => Assert.Equal("a\n", Launch("# caf§\nMail:From=a\n"));

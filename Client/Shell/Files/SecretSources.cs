@@ -1,5 +1,4 @@
 using ClusterPortal.Client.Shell.Errors;
-using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Files;
@@ -22,9 +21,9 @@ internal static class SecretSources
         var text = LocalFiles.ReadValue(path, MostBytes);
         if (text.Length == 0)
             throw new CliException(ExitCode.Invalid, $"{path} is empty. Write the secret into it.");
-        // Dropping the blanks would change the secret of a cluster that runs from this file.
-        if (char.IsWhiteSpace(text[^1]))
-            Terminal.Note($"warning: {path} ends with blanks, which count as part of the secret. Remove them unless they belong to it.");
+        // Nobody sees such blanks, and to drop them would change a secret that has them.
+        if (text.AsSpan().Trim().Length < text.Length)
+            throw new CliException(ExitCode.Invalid, $"{path} has blanks around its secret. Remove them, or use fromEnv to keep them.");
         return text;
     }
 

@@ -89,22 +89,10 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
         .. Request.Answers.Keys.Where(k => !_questions.ContainsKey(k) && !k.StartsWith("address.", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal).Select(k => ValidationProblem.Of(
                 "/answers/" + k, "answer-unused", $"These files need no answer to {k}, so the answer has no effect.", "warning")),
-        .. _questions.Values.Where(MayHaveSyntax).Select(q => ValidationProblem.Of("/answers/" + q.Key, "answer-invalid",
-            $"The answer to {q.Key} includes its quotes, its comment or the blanks at its end. "
-            + $"Remove them unless they are part of the value.", "warning")),
     ];
 
     /// <summary>An answer, without asking its question.</summary>
     public string? Given(string key) => Request.Answers.GetValueOrDefault(key)?.Trim() is { Length: > 0 } answer ? answer : null;
-
-    /// <summary>A file of answers looks like a shell's, but its values are literal, because a password may have any character.</summary>
-    private bool MayHaveSyntax(ImportQuestion question)
-    {
-        if (question is not { Answered: true, Kind: ImportQuestionKind.Text or ImportQuestionKind.Secret })
-            return false;
-        var answer = question.Kind is ImportQuestionKind.Secret ? Request.Answers[question.Key] : Given(question.Key)!;
-        return answer is ['"', .., '"'] or ['\'', .., '\''] or [.., ' ' or '\t'] || answer.Contains(" #", StringComparison.Ordinal);
-    }
 
     private string? Wrong(string key, Sentence message)
     {

@@ -2,6 +2,7 @@ using System.Text;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.PortalCommands;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Cli;
 
@@ -66,6 +67,18 @@ public sealed class FileEncodingTests : IDisposable
 
         var refusal = Assert.Throws<CliException>(() => UserCommands.ReadPassword(_file));
         Assert.DoesNotContain("hunter2", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("hunter2 \n")]
+    [InlineData("\thunter2")]
+    [InlineData("\nhunter2\n")]
+    public void A_secret_with_blanks_around_it_is_refused(string text)
+    {
+        File.WriteAllText(_file, text);
+
+        var refusal = Assert.Throws<CliException>(() => SecretSources.Read(new("", SecretReference.FromFile, _file), "web.yaml"));
+        Assert.StartsWith($"{_file} has blanks around its secret.", refusal.Message, StringComparison.Ordinal);
     }
 
     private void AssertRefusesSecondLine(Func<object> read)

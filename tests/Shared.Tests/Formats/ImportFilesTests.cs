@@ -59,19 +59,20 @@ public class ImportFilesTests
     }
 
     [Theory]
-    [InlineData("hunter2", false)]
-    [InlineData("hunter#2", false)]
-    [InlineData("\"hunter2\"", true)]
-    [InlineData("hunter2  ", true)]
-    [InlineData("hunter2 # checked", true)]
-    public void An_answer_that_may_include_syntax_is_a_warning(string answer, bool warns)
+    [InlineData("key=hunter#2", "hunter#2")]
+    [InlineData(" key = hunter2 \t\r\n", "hunter2")]
+    [InlineData("key=\"hunter2\" ", "hunter2")]
+    [InlineData("key=' hunter #2 '", " hunter #2 ")]
+    [InlineData("key='\"hunter2\"'", "\"hunter2\"")]
+    public void Blanks_and_quotes_are_no_part_of_an_answer_in_a_file(string line, string value) =>
+        Assert.Equal(value, ImportText.Answers(ImportText.AnswerLines("answers", Encoding.UTF8.GetBytes(line)))["key"]);
+
+    [Fact]
+    public void An_answer_that_may_end_with_a_comment_is_an_error_without_its_value()
     {
-        const string script = "#!/bin/sh\npcs resource create p ocf:heartbeat:Dummy password=\"$PASSWORD\"\n";
-        var key = Imports.Read(("setup.sh", script)).Questions.Single(question => question.Kind is ImportQuestionKind.Secret).Key;
+        var refusal = Assert.Throws<FormatException>(() => ImportText.AnswerLines("answers", [.. "# first\n\nkey=hunter2 # checked"u8]));
 
-        var report = Imports.Answered([$"{key}={answer}"], ("setup.sh", script));
-
-        Assert.Equal(warns, report.Problems.Any(problem => problem is { Code: "answer-invalid", Severity: "warning" }));
+        Assert.Equal("answers, line 3: Move the comment to its own line, or put a value with # in quotes.", refusal.Message);
     }
 
     [Fact]
