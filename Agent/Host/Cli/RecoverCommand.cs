@@ -90,9 +90,11 @@ internal sealed class RecoverCommand(string state)
         using var kernel = new LinuxKernel();
         var own = kernel.Addresses.List();
         var held = view.Reports.SelectMany(report => report.Addresses).Where(vip => vip.Set).Select(vip => vip.Address);
-        var vips = VipFilterControl.VipsOf(view.Status.Topology, node).ExceptBy(held, vip => vip.Address, StringComparer.Ordinal);
-        var answers = AddressProbe.Run(kernel, vips.SelectMany(vip => PlacesOf(vip, own)), own);
-        return answers.Where(answer => answer.Value is not null)
+        var vips = VipFilterControl.VipsOf(view.Status.Topology, node).ExceptBy(held, vip => vip.Address, StringComparer.Ordinal).ToList();
+        var places = vips.SelectMany(vip => PlacesOf(vip, own)).ToList();
+        if (new NodeProbe(node, kernel).AnsweredByVirtualMac(vips, places) is { } answered)
+            return $"A lost node may still run: its virtual MAC address answers for {answered}.";
+        return AddressProbe.Run(kernel, places, own).Where(answer => answer.Value is not null)
             .Select(answer => $"A lost node may still run: the host with the MAC address {answer.Value} answers for {answer.Key.Address}.")
             .FirstOrDefault();
     }

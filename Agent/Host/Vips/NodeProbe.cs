@@ -38,6 +38,16 @@ internal sealed class NodeProbe(string node, IKernel kernel)
         }
     }
 
+    /// <summary>Only a node answers from a virtual MAC. <see cref="AddressProbe"/> would take it for this host's own device.</summary>
+    public IPAddress? AnsweredByVirtualMac(List<IpResource> vips, List<InterfaceAddress> places)
+    {
+        var macs = vips.Where(vip => vip.VirtualMac is not null)
+            .ToLookup(vip => IPAddress.Parse(vip.Address), vip => PhysicalAddress.Parse(vip.VirtualMac!.Address));
+        var answers = places.Where(place => macs.Contains(place.Address)).GroupBy(place => place.Interface, StringComparer.Ordinal)
+            .SelectMany(link => _claimants.Ask(link.Key, [.. link.Select(place => place.Address)]));
+        return answers.FirstOrDefault(answer => answer.Intersect(macs[answer.Key]).Any())?.Key;
+    }
+
     /// <summary>A cloud answers for every address. A node that has been removed from the topology may have any group.</summary>
     private static List<IpResource> VipsFor(string silent, ClusterTopology topology, NodeReport own)
     {
@@ -54,16 +64,6 @@ internal sealed class NodeProbe(string node, IKernel kernel)
         var hosts = new ServerNodes(topology);
         var servers = topology.VirtualServices.SelectMany(service => service.RealServers).Where(server => hosts.Of(server) == one.Name);
         return Claimants.Parse([.. one.Addresses.Select(a => a.Address), .. servers.Select(server => server.Address)]);
-    }
-
-    /// <summary>Only a node answers from a virtual MAC. <see cref="AddressProbe"/> would take it for this host's own device.</summary>
-    private IPAddress? AnsweredByVirtualMac(List<IpResource> vips, List<InterfaceAddress> places)
-    {
-        var macs = vips.Where(vip => vip.VirtualMac is not null)
-            .ToLookup(vip => IPAddress.Parse(vip.Address), vip => PhysicalAddress.Parse(vip.VirtualMac!.Address));
-        var answers = places.Where(place => macs.Contains(place.Address)).GroupBy(place => place.Interface, StringComparer.Ordinal)
-            .SelectMany(link => _claimants.Ask(link.Key, [.. link.Select(place => place.Address)]));
-        return answers.FirstOrDefault(answer => answer.Intersect(macs[answer.Key]).Any())?.Key;
     }
 
     /// <summary>Linux's proxy ARP ignores these probes, because they name no sender.</summary>

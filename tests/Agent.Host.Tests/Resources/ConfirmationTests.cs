@@ -69,6 +69,21 @@ public sealed class ConfirmationTests(ITestOutputHelper output) : IDisposable
 
     [RootFact]
     [Trait("Suite", "soak")]
+    public void An_answer_from_a_virtual_MAC_also_refuses_a_recovery()
+    {
+        Start(Topology(holdMs: 0, new VirtualMac { Address = VirtualMac.OfRouter(7), Device = "vrrp.7" }));
+        _hosts.Network.Detach(2, network: 1);
+        _hosts.WaitForStatus(2, "WITHOUT quorum");
+        var said = "";
+
+        _hosts.Until(() => !(said = Say(2, "recover --yes", exitCode: null)).Contains("10 s"), "the silence does not last");
+
+        Assert.Matches($"Nothing was changed.*answers for {AgentCluster.Vip}", said);
+        Assert.Equal(["start 1"], Noted);
+    }
+
+    [RootFact]
+    [Trait("Suite", "soak")]
     public async Task The_command_fails_if_the_node_returns_during_the_wait()
     {
         Start(Topology(holdMs: 100_000));
