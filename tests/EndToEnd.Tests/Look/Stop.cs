@@ -63,7 +63,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("troubleshooting", "/help/troubleshooting/duplicate-address"),
         new("access", "/access"),
         new("access-probe", "/access?cluster=web-pair&kind=probe", EnrolProbeAsync),
-        new("access-edit", "/access", page => page.Locator("section:has(#users) td button").First.ClickAsync()),
+        new("access-edit", "/access", page => OpenDialogAsync(page, "section:has(#users) td button")),
         new("password", "/password?result=wrong"),
         new("audit", "/audit"),
         new("help", "/help"),
