@@ -16,8 +16,6 @@ public sealed partial class ServerConfTests
     [InlineData("public-url = S3CRET", "line 2: public-url is ignored")]
     [InlineData("Logging:LogLevl:Default=S3CRET", "line 2: Logging:LogLevl:Default is not a setting")]
     [InlineData("URL=S3CRET", "line 2: URL is not a setting")]
-    [InlineData("Metrics:Token=S3CRET  # for Prometheus", "line 2: the value of Metrics:Token includes")]
-    [InlineData("Metrics:Token=\"S3CRET\"\t# for Prometheus", "line 2: the value of Metrics:Token includes")]
     public void A_mistake_is_a_warning_without_the_value(string line, string warning)
     {
         var output = Launch($"Mail:From=started\n{line}");
@@ -32,10 +30,25 @@ public sealed partial class ServerConfTests
     [InlineData("Mail__From=\"a # b\"\nhttps_proxy=x\nPGSSLROOTCERT=x\nDOTNET_gcServer=0\nLogging:LogLevel:Default=Debug", "a # b")]
     [InlineData("  # indented\n \t\n\tMail:From = a b \t\r\n", "a b")]
     [InlineData("Mail:From=\" a \"  ", " a ")]
+    [InlineData("# saved on an old Mac\rMail:From=a\r", "a")]
+    [InlineData("Mail:From=a  # checked # twice", "a")]
+    [InlineData("Mail:From=\"a # b\"\t# checked", "a # b")]
     public void A_correct_file_causes_no_warning(string file, string sender) => Assert.Equal(sender + "\n", Launch(file));
 
     [Fact]
     public void A_file_in_UTF16_is_an_error_that_names_the_remedy() => Assert.Matches("UTF-16.*iconv.*\nexit 1\n$", Launch("a\0=\0b\0\n\0"));
+
+    [Fact]
+    public void A_directory_that_was_created_with_its_comment_is_still_found()
+    {
+        var folder = Directory.CreateTempSubdirectory();
+        var data = folder.CreateSubdirectory("data # large disk").FullName;
+
+        var output = Launch($"DataDirectory={data}\n", "DATADIRECTORY");
+
+        folder.Delete(recursive: true);
+        Assert.Equal(data + "\n", output);
+    }
 
     [Fact]
     public void A_Latin1_comment_does_not_hide_the_next_setting() => Assert.Equal("a\n", Launch("# caf§\nMail:From=a\n"));
