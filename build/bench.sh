@@ -35,6 +35,9 @@ usage: ./portal bench VERB
   moves [COUNT]    watch the agent's memory over planned moves, with and without a portal, beside keepalived (default: 3,000)
   up               time the phases of "up" in a fresh clone with an empty NuGet cache
   scale [ROW]      measure plan, apply, status and the Status page at a usual size and at ten times that
+  calls [--size NAME]... [--runs 3] [CALL...]
+                   time every everyday command, REST route and page, beside keepalived's check; CALL is a part of a row's name;
+                   sizes: 20, 1000 and 10000 real servers, 10000-pools, 10000-clusters
   import           measure the import and export of 5,000 services
   dashboard [N...] [fleet]
                    measure event latency, cost and page size with N open dashboards, and with "fleet" the list and the search
@@ -48,7 +51,7 @@ TEXT
 bench() {
   case ${1:-help} in
     help | -h | --help) bench_usage ;;
-    all | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
+    all | calls | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
       reliability | active-active | packets | throughput | import | dashboard | portal | memory | moves | up | scale | ocf | pauses)
       if [[ $1 =~ ^(routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
@@ -176,6 +179,15 @@ bench_scale() { # [ROW]
   release_program server "$host_arch"
   dotnet "$benchmarks" scale-node "${1:-}"
   dotnet "$benchmarks" scale-portal "$release/server-$host_arch/ClusterPortal.Server" "${1:-}"
+}
+
+# The released programs, with a pair of real agents: first without a portal, then with one.
+bench_calls() { # [OPTION...] [CALL...]
+  prepare_bench
+  install_packages "postgresql|the portal's own database|has_postgresql"
+  release_program server "$host_arch"
+  release_program cli "$host_arch"
+  dotnet "$benchmarks" calls "$release/server-$host_arch/ClusterPortal.Server" "$release/cli-$host_arch/clusterportal" "$@"
 }
 
 # Files of 5,000 services read and written, without a portal.

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Benchmarks;
 using ClusterPortal.Benchmarks.Agents;
+using ClusterPortal.Benchmarks.Calls;
 using ClusterPortal.Benchmarks.Checks;
 using ClusterPortal.Benchmarks.Dashboard;
 using ClusterPortal.Benchmarks.Failover;
@@ -36,6 +37,8 @@ switch (args)
         return 0;
     case ["portal", var program, .. var options]:
         return await FleetBenchmark.RunAsync(program, options);
+    case ["calls", var program, var cli, .. var options]:
+        return await CallsBenchmark.RunAsync(program, cli, options);
     case ["scale-node", var row]:
         NodeScaleBenchmark.Run(row);
         return 0;

@@ -11,23 +11,30 @@ internal sealed class AdoptingPortal : IAsyncDisposable
     private static readonly int[] Hosts = [1, 2];
 
     private readonly TemporaryFolder _folder = new();
-    private readonly BenchDatabase _database = new();
-    private readonly BenchPortal _portal;
 
-    public AdoptingPortal(string program) =>
-        _portal = new BenchPortal(program, _database, _folder.Path, isFirst: true) { Options = ["--UnixSocket", Socket] };
+    /// <param name="options">More words for its command line.</param>
+    public AdoptingPortal(string program, params string[] options) =>
+        Portal = new BenchPortal(program, Database, _folder.Path, isFirst: true) { Options = ["--UnixSocket", Socket, .. options] };
+
+    public BenchDatabase Database { get; } = new();
+
+    public BenchPortal Portal { get; }
 
     private string Socket => _folder["socket"];
 
+    public async Task StartAsync()
+    {
+        await Database.StartAsync();
+        await Portal.StartAsync(CancellationToken.None);
+        await Portal.ReadyAsync(CancellationToken.None);
+    }
+
     public async Task AdoptAsync(AgentCluster cluster)
     {
-        await _database.StartAsync();
-        await _portal.StartAsync(CancellationToken.None);
-        await _portal.ReadyAsync(CancellationToken.None);
         foreach (var host in Hosts)
         {
             var request = new JsonObject { ["cluster"] = StateOf(cluster, host).ReadIdentity()!.Cluster, ["kind"] = "adopt" };
-            var made = await _portal.AskAsync(HttpMethod.Post, "enrollment-tokens", $"{request}", etag: null, CancellationToken.None);
+            var made = await Portal.AskAsync(HttpMethod.Post, "enrollment-tokens", $"{request}", etag: null, CancellationToken.None);
             await File.WriteAllTextAsync(_folder["adoption"], (string?)JsonNode.Parse(made.Body)!["secret"]);
             cluster.Command(host, $"adopt --portal unix:{Socket} --token-file {_folder["adoption"]}");
         }
@@ -46,9 +53,9 @@ internal sealed class AdoptingPortal : IAsyncDisposable
             var node = state.ReadIdentity()!.Node;
             var newest = EventSpool.Latest(state.EventsFolder).First().Sequence;
             var query = $"SELECT count(*) FROM events WHERE node = '{node}' AND sequence <= {newest}";
-            for (var stored = await _database.NumberAsync(query); stored < newest; stored = await _database.NumberAsync(query))
+            for (var stored = await Database.NumberAsync(query); stored < newest; stored = await Database.NumberAsync(query))
             {
-                await Wait.UntilAsync(async () => await _database.NumberAsync(query) > stored,
+                await Wait.UntilAsync(async () => await Database.NumberAsync(query) > stored,
                     () => $"the portal still has only {stored} of the {newest} events of {node}\n{cluster.Logs()}", pauseMs: 2_000);
             }
 
@@ -58,8 +65,8 @@ internal sealed class AdoptingPortal : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _portal.Dispose();
-        await _database.DisposeAsync();
+        Portal.Dispose();
+        await Database.DisposeAsync();
         _folder.Dispose();
     }
 

@@ -20,6 +20,7 @@ internal static class GrowthBenchmark
         using var adopted = new DefaultPair(isOurs: true);
         using var theirs = new DefaultPair(isOurs: false, advert: Advert);
         await using var portal = new AdoptingPortal(portalProgram);
+        await portal.StartAsync();
         await portal.AdoptAsync(adopted.Cluster);
 
         DefaultPair[] pairs = [alone, adopted, theirs];

@@ -10,6 +10,9 @@ namespace ClusterPortal.Benchmarks.Dashboard;
 /// </summary>
 internal sealed partial class OpenPage : IAsyncDisposable
 {
+    /// <summary>JSCallResultType.JSObjectReference, as for the import of a module.</summary>
+    private const long WantsObject = 1;
+
     private readonly ClientWebSocket _socket = new();
     private readonly SemaphoreSlim _saying = new(1);
     private readonly CancellationTokenSource _stop = new();
@@ -102,7 +105,8 @@ internal sealed partial class OpenPage : IAsyncDisposable
                 _drawn.TrySetResult();
                 return Task.CompletedTask;
             case "JS.BeginInvokeJS" when arguments[0] is long and not 0:
-                return SayAsync(BlazorPack.Call(id: null, "EndInvokeJSFromDotNet", arguments[0], true, $"[{arguments[0]},true,null]"));
+                var result = arguments[3] is WantsObject ? """{"__jsObjectId":1}""" : "null";
+                return SayAsync(BlazorPack.Call(id: null, "EndInvokeJSFromDotNet", arguments[0], true, $"[{arguments[0]},true,{result}]"));
             case "JS.Error":
                 throw new InvalidOperationException($"The page failed: {arguments[0]}");
             default:

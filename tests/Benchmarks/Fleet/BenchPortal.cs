@@ -20,6 +20,8 @@ internal sealed class BenchPortal(string program, BenchDatabase database, string
 
     public string Token { get; private set; } = "";
 
+    public string TokenFile => Path.Combine(folder, "token");
+
     public double CpuMs => _process!.TotalProcessorTime.TotalMilliseconds;
 
     public long ResidentMebibytes
@@ -34,8 +36,7 @@ internal sealed class BenchPortal(string program, BenchDatabase database, string
     /// <summary>Returns when it answers.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        var tokenFile = Path.Combine(folder, "token");
-        string[] bootstrap = isFirst ? ["--Bootstrap:TokenFile", tokenFile] : [];
+        string[] bootstrap = isFirst ? ["--Bootstrap:TokenFile", TokenFile] : [];
         string[] launcher = program.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet"] : [];
         string[] command =
         [
@@ -52,7 +53,7 @@ internal sealed class BenchPortal(string program, BenchDatabase database, string
         _process.BeginOutputReadLine();
         while (!await AnswersAsync("healthz", cancellationToken))
             await Task.Delay(100, cancellationToken);
-        Token = (await File.ReadAllTextAsync(tokenFile, cancellationToken)).Trim();
+        Token = (await File.ReadAllTextAsync(TokenFile, cancellationToken)).Trim();
     }
 
     public async Task ReadyAsync(CancellationToken cancellationToken)

@@ -17,6 +17,9 @@ internal sealed record FleetOptions
     /// <value>Of each cluster.</value>
     public int Nodes { get; init; } = 5;
 
+    /// <value>The real servers of each cluster.</value>
+    public int Servers { get; init; } = 4;
+
     public int Seconds { get; init; } = 60;
 
     public int WarmUp { get; init; } = 30;

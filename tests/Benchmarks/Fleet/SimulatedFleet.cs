@@ -22,7 +22,7 @@ internal sealed class SimulatedFleet(FleetOptions options) : IAsyncDisposable
     {
         for (var i = 0; i < Math.Max(1, options.Agents / options.Nodes); i++)
         {
-            var document = CanonicalJson.Write(FleetSamples.Topology($"c{i}", options.Nodes));
+            var document = CanonicalJson.Write(FleetSamples.Topology($"c{i}", options.Nodes, servers: options.Servers));
             await portal.AskAsync(HttpMethod.Post, "clusters", document, etag: null, cancellationToken);
         }
 
@@ -32,7 +32,7 @@ internal sealed class SimulatedFleet(FleetOptions options) : IAsyncDisposable
             SELECT gen_random_uuid(), id, 'n' || n, 'agent', '{PublicKey}', now() FROM clusters, generate_series(1, {options.Nodes}) n;
             NOTIFY portal, 'agents all'
             """);
-        var topology = FleetSamples.Topology("c", options.Nodes);
+        var topology = FleetSamples.Topology("c", options.Nodes, servers: options.Servers);
         var states = topology.Nodes.ToDictionary(n => n.Name, n => FleetSamples.Report(topology, n.Name), StringComparer.Ordinal);
         foreach (var row in (await database.SqlAsync("SELECT id, node FROM agents ORDER BY cluster_id, node")).Split('\n'))
             Agents.Add(new(Guid.Parse(row[..36]), _key, states[row[37..]], _http) { Portal = portal.Url });
