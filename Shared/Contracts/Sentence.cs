@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace ClusterPortal.Shared.Contracts;
@@ -82,16 +83,29 @@ public sealed class Sentence : IEquatable<Sentence>
             ? message
             : new() { Text = value.ToString() };
 
-    /// <summary>The same sentence with each text in its gaps changed.</summary>
+    /// <summary>The same sentence with each text in its gaps changed. It is copied only if one does change.</summary>
     internal Sentence WithArguments(Func<string, string> change)
     {
-        var changed = new Sentence(0, _parts.Count);
-        changed._parts.AddRange(_parts.Select(p => (p.Text, p.Filled switch
+        var changed = this;
+        for (var i = 0; i < _parts.Count; i++)
         {
-            Sentence inner => inner.WithArguments(change),
-            string text => change(text),
-            _ => (object?)null,
-        })));
+            var filled = _parts[i].Filled switch
+            {
+                Sentence inner => inner.WithArguments(change),
+                string text => change(text),
+                _ => (object?)null,
+            };
+            if (ReferenceEquals(filled, _parts[i].Filled))
+                continue;
+            if (ReferenceEquals(changed, this))
+            {
+                changed = new Sentence(0, _parts.Count);
+                changed._parts.AddRange(_parts);
+            }
+
+            changed._parts[i] = (_parts[i].Text, filled);
+        }
+
         return changed;
     }
 
@@ -136,8 +150,15 @@ public sealed class Sentence : IEquatable<Sentence>
     }
 
     /// <summary>In English.</summary>
-    public override string ToString() =>
-        string.Join(_parts.Count > 1 && _parts.TrueForAll(p => p.Filled is Sentence) ? " " : "", _parts.Select(p => p.Filled?.ToString() ?? p.Text));
+    public override string ToString()
+    {
+        if (_parts is [var only])
+            return TextOf(only);
+        var between = _parts.TrueForAll(p => p.Filled is Sentence) ? " " : "";
+        return string.Join(between, CollectionsMarshal.AsSpan(_parts.ConvertAll(TextOf)));
+
+        static string TextOf((string Text, object? Filled) part) => part.Filled?.ToString() ?? part.Text;
+    }
 
     public bool Equals(Sentence? other) => other is not null && _parts.SequenceEqual(other._parts);
 

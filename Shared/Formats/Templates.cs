@@ -8,7 +8,8 @@ namespace ClusterPortal.Shared.Formats;
 /// <summary>Refuses what a repository has in place of a node's file: a template, or a merge that was not finished.</summary>
 internal static partial class Templates
 {
-    private static readonly SearchValues<char> Openers = SearchValues.Create("{<$@%_");
+    /// <summary>Each pattern below needs one of these.</summary>
+    private static readonly SearchValues<string> Openers = SearchValues.Create(["{{", "<", "$", "@", "%", "__"], StringComparison.Ordinal);
 
     public static void Refuse(List<SourceFile> files)
     {

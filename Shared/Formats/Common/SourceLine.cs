@@ -11,9 +11,10 @@ public sealed class SourceLine
     /// <summary>A line in a loop is read many times.</summary>
     private const int MostMessages = 20;
 
-    private readonly List<(ImportOutcome Outcome, Sentence Message)> _said = [];
-    private readonly List<(int Column, Sentence What)> _dirt = [];
-    private readonly List<(int Start, int Length)> _secrets = [];
+    // Arrays, because an import keeps up to a million lines, and most of them have one message and nothing else.
+    private (ImportOutcome Outcome, Sentence Message)[] _said = [];
+    private (int Column, Sentence What)[] _dirt = [];
+    private List<(int Start, int Length)>? _secrets;
     private Dictionary<Sentence, WarningKind>? _kinds;
     private ImportOutcome? _outcome;
     private int _column;
@@ -25,8 +26,8 @@ public sealed class SourceLine
         Text = text;
         Clean = Typography.Undress(text, (column, what) =>
         {
-            if (_dirt.Count < 100)
-                _dirt.Add((column, what));
+            if (_dirt.Length < 100)
+                _dirt = [.. _dirt, (column, what)];
         });
     }
 
@@ -42,7 +43,7 @@ public sealed class SourceLine
     public bool HasError => _outcome is ImportOutcome.Error;
 
     /// <value>A reader has made something of it, or tried to.</value>
-    public bool Counts => _outcome is not null && _said.Exists(s => s.Outcome is not ImportOutcome.Ignored);
+    public bool Counts => _outcome is not null && Array.Exists(_said, s => s.Outcome is not ImportOutcome.Ignored);
 
     public bool Said => _outcome is not null;
 
@@ -76,8 +77,9 @@ public sealed class SourceLine
         Warning(column, message);
     }
 
-    public IEnumerable<Sentence> WarningsOf(WarningKind kind) =>
-        _said.Where(said => said.Outcome is ImportOutcome.Warning && KindOf(said.Message) == kind).Select(said => Blotted(said.Message));
+    public IEnumerable<Sentence> WarningsOf(WarningKind kind) => _outcome is not (ImportOutcome.Warning or ImportOutcome.Error)
+        ? []
+        : _said.Where(said => said.Outcome is ImportOutcome.Warning && KindOf(said.Message) == kind).Select(said => Blotted(said.Message));
 
     public void Error(int column, Sentence message) => Say(ImportOutcome.Error, message, column);
 
@@ -86,8 +88,8 @@ public sealed class SourceLine
     {
         var start = Math.Clamp(column - 1, 0, Text.Length);
         var secret = (start, Math.Clamp(length, 0, Text.Length - start));
-        if (secret.Item2 > 0 && !_secrets.Contains(secret))
-            _secrets.Add(secret);
+        if (secret.Item2 > 0 && _secrets?.Contains(secret) != true)
+            (_secrets ??= []).Add(secret);
     }
 
     /// <summary>Several things may be said of one line; the gravest outcome is the line's, and its column.</summary>
@@ -96,16 +98,16 @@ public sealed class SourceLine
         var graver = _outcome is null || outcome > _outcome;
         if (graver)
             (_outcome, _column) = (outcome, column);
-        var room = _said.Count < MostMessages || graver || (outcome is ImportOutcome.Warning && _said.Count < 2 * MostMessages);
+        var room = _said.Length < MostMessages || graver || (outcome is ImportOutcome.Warning && _said.Length < 2 * MostMessages);
         if (room && !_said.Contains((outcome, message)))
-            _said.Add((outcome, message));
+            _said = [.. _said, (outcome, message)];
     }
 
     /// <summary>Takes back what was said with this outcome or a milder one, when it turns out not to hold.</summary>
     public void Retract(ImportOutcome upTo)
     {
-        _said.RemoveAll(said => said.Outcome <= upTo);
-        if (_said.Count == 0)
+        _said = Array.FindAll(_said, said => said.Outcome > upTo);
+        if (_said.Length == 0)
             _outcome = null;
     }
 
@@ -115,18 +117,14 @@ public sealed class SourceLine
         if (_outcome is null && !IsComment && Token.Split(Clean) is { Count: > 0 } words)
             Error(words[0].Column, $"This line was not understood. Fix or remove it.");
         var (outcome, column) = (_outcome ?? ImportOutcome.Empty, _column);
-        // After a warning that the line has no effect, a reader's "Tracked." would contradict it.
-        var hasEffect = _kinds is null;
-        var said = _said.Where(s => hasEffect || s.Outcome is not ImportOutcome.Applied)
-            .OrderBy(s => (s.Outcome is not ImportOutcome.Error, s.Outcome is not ImportOutcome.Warning))
-            .Select(s => s.Message).Distinct().ToList();
-        var dirt = _dirt.Count == 0 || outcome is ImportOutcome.Empty ? []
-            : _dirt.FindAll(d => d.Column < (CommentAt ??= Comment()) && !IsSecret(d.Column - 1));
-        if (dirt.Count > 0)
+        var said = Messages();
+        var dirt = _dirt.Length == 0 || outcome is ImportOutcome.Empty ? []
+            : Array.FindAll(_dirt, d => d.Column < (CommentAt ??= Comment()) && !IsSecret(d.Column - 1));
+        if (dirt.Length > 0)
         {
             said.AddRange(dirt.Take(5).Select(d => (Sentence)$"Column {d.Column}: {d.What}."));
-            if (dirt.Count > 5)
-                said.Add($"There are {dirt.Count - 5} more.");
+            if (dirt.Length > 5)
+                said.Add($"There are {dirt.Length - 5} more.");
             if (outcome < ImportOutcome.Warning)
                 (outcome, column) = (ImportOutcome.Warning, dirt[0].Column);
         }
@@ -135,11 +133,25 @@ public sealed class SourceLine
         return new ImportLine(File, Number, Math.Max(1, column), text, outcome, message.ToString()) { Said = message };
     }
 
+    /// <summary>The gravest first.</summary>
+    private List<Sentence> Messages()
+    {
+        // After a warning that the line has no effect, a reader's "Tracked." would contradict it.
+        var shown = _kinds is null ? _said : Array.FindAll(_said, s => s.Outcome is not ImportOutcome.Applied);
+        if (shown is [var only])
+            return [only.Message];
+        return
+        [
+            .. shown.OrderBy(s => (s.Outcome is not ImportOutcome.Error, s.Outcome is not ImportOutcome.Warning))
+                .Select(s => s.Message).Distinct(),
+        ];
+    }
+
     private WarningKind KindOf(Sentence warning) => _kinds?.GetValueOrDefault(warning) ?? WarningKind.Difference;
 
     private int Comment()
     {
-        for (var i = 0; i < Clean.Length; i++)
+        for (var i = Clean.AsSpan().IndexOfAny("#!/"); i >= 0 && i < Clean.Length; i++)
         {
             if (Clean[i] == '#' || (Clean.AsSpan(i) is ['!', ..] or ['/', '/', ..] && (i == 0 || char.IsWhiteSpace(Clean[i - 1]))))
                 return i + 1;
@@ -147,9 +159,9 @@ public sealed class SourceLine
         return int.MaxValue;
     }
 
-    private bool IsSecret(int index) => _secrets.Exists(s => s.Start <= index && index < s.Start + s.Length);
+    private bool IsSecret(int index) => _secrets?.Exists(s => s.Start <= index && index < s.Start + s.Length) == true;
 
-    private Sentence Blotted(Sentence message) => _secrets.Count == 0 ? message : message.WithArguments(argument =>
+    private Sentence Blotted(Sentence message) => _secrets is null ? message : message.WithArguments(argument =>
     {
         // A short secret inside a longer word is a coincidence.
         foreach (var secret in _secrets.Take(MostMessages).Select(s => Clean.Substring(s.Start, s.Length).Trim('"', '\'')))
@@ -162,7 +174,7 @@ public sealed class SourceLine
 
     private string Blotted(ImportOutcome outcome)
     {
-        var hidden = _secrets;
+        IReadOnlyList<(int Start, int Length)> hidden = _secrets ?? (IReadOnlyList<(int, int)>)[];
         var unread = outcome is ImportOutcome.Empty or ImportOutcome.Ignored or ImportOutcome.Error or ImportOutcome.Warning;
         // Old passwords stay behind in comments, also after a line that was understood.
         var from = unread && hidden.Count == 0 ? 0 : Math.Min(Text.Length, Comment() - 1);

@@ -11,7 +11,7 @@ public sealed class Statement(SourceLine line, IReadOnlyList<Token> words)
 
     public List<Statement> Block { get; } = [];
 
-    public string Name => Words[0].Text;
+    public string Name => field ??= Words[0].Text;
 
     /// <value>The first word after the name; empty when there is none.</value>
     public string Value => Words.Count > 1 ? Words[1].Text : "";

@@ -12,7 +12,7 @@ internal static class Typography
     /// <summary>The line in ASCII where it was dressed up, outside double quotes only; tells of each replacement.</summary>
     public static string Undress(string text, Action<int, Sentence> replaced)
     {
-        if (text.All(char.IsAscii))
+        if (Ascii.IsValid(text))
             return text;
         var plain = new StringBuilder(text);
         var quoted = false;

@@ -38,9 +38,9 @@ internal sealed class CheckTimes
     /// <summary>
     /// The defaults are those of keepalived.conf(5), and differ by checker. A script without misc_timeout has one delay_loop.
     /// </summary>
-    public static HealthCheck Apply(HealthCheck check, params IReadOnlyList<CheckTimes> innermostFirst)
+    public static HealthCheck Apply(HealthCheck check, params CheckTimes[] innermostFirst)
     {
-        int? Given(Func<CheckTimes, int?> time) => innermostFirst.Select(time).FirstOrDefault(t => t is not null);
+        int? Given(Func<CheckTimes, int?> time) => Array.Find(innermostFirst, one => time(one) is not null) is { } set ? time(set) : null;
         var interval = Given(t => t.IntervalMs) ?? 60_000;
         var script = check.Type is CheckType.Command;
         var retries = Given(t => t.Retries) ?? (script ? 0 : check.Service is "dns" ? 3 : 1);

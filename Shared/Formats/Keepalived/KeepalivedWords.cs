@@ -11,6 +11,8 @@ internal static class KeepalivedWords
     /// </summary>
     public static KeepalivedLine WithoutComment(SourceLine line)
     {
+        if (!line.Clean.AsSpan().ContainsAny("#!/"))
+            return new KeepalivedLine(line, line.Clean.TrimEnd(), 1).From(0);
         var (text, kept, quoted) = (line.Clean.TrimEnd(), new StringBuilder(), false);
         for (var i = 0; i < text.Length; i++)
         {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Formats.Common;
 
@@ -6,11 +7,16 @@ namespace ClusterPortal.Shared.Formats.Pacemaker.Pcs;
 /// <summary>Recognises and reads pcs commands and the text of <c>pcs config</c>.</summary>
 internal static partial class PcsFiles
 {
+    /// <summary>Each heading of a listing has one. Looking for them first is much faster in a large file of another format.</summary>
+    private static readonly SearchValues<string> HeadingEnds =
+        SearchValues.Create(["Name:", "Nodes:", "Constraints:", "Resource:"], StringComparison.Ordinal);
+
     public static bool Recognises(SourceFile file)
     {
         if (IsListing(file))
             return true;
-        var lines = file.Lines.Select(l => l.Clean.Trim()).Where(l => l.Contains("pcs", StringComparison.OrdinalIgnoreCase)).ToList();
+        var lines = file.Lines.Where(l => l.Clean.Contains("pcs", StringComparison.OrdinalIgnoreCase))
+            .Select(l => l.Clean.Trim()).ToList();
         // Manuals print root's prompt as #. In another format, such a line is a comment.
         return lines.Exists(l => Configures(l) && (l[0] != '#' || FormatKinds.Of(file.Name) is FormatKind.Unknown or FormatKind.Crm
                 && !file.Lines[0].Text.StartsWith("#!", StringComparison.Ordinal) && !file.Statements.Any(s => s.EndsWith('{'))))
@@ -53,7 +59,8 @@ internal static partial class PcsFiles
     }
 
     private static bool IsListing(SourceFile file) =>
-        (file.Statements.Any(Heading().IsMatch) || IsWrappedListing(file)) && !file.Lines.Any(l => Configures(l.Clean));
+        file.Lines.Any(l => l.Clean.AsSpan().ContainsAny(HeadingEnds))
+        && (file.Statements.Any(Heading().IsMatch) || IsWrappedListing(file)) && !file.Lines.Any(l => Configures(l.Clean));
 
     private static bool IsWrappedListing(SourceFile file) => file.Statements
         .SkipWhile(s => !s.StartsWith("Resource:", StringComparison.Ordinal)).Take(4)
