@@ -18,4 +18,12 @@ public sealed class ControlServerTests : IDisposable
         Assert.Contains("of all things", refusal.Message, StringComparison.Ordinal);
         Assert.Equal("well", ControlClient.Ask(_folder.Path, new ControlRequest("status")).Text);
     }
+
+    [Fact]
+    public void A_long_answer_with_line_ends_arrives_whole()
+    {
+        var text = string.Concat(Enumerable.Repeat("{\"name\": \"网站 \\ <a>\"}\r\n", 100_000));
+        using var server = new ControlServer(_folder["control.sock"], _ => new ControlResponse(true, text));
+        Assert.Equal(text, ControlClient.Ask(_folder.Path, new ControlRequest("status")).Text);
+    }
 }

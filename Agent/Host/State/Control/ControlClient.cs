@@ -1,5 +1,5 @@
+using System.Buffers;
 using System.Net.Sockets;
-using System.Text;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Shared.Contracts;
@@ -34,9 +34,7 @@ public static class ControlClient
             using var socket = ControlPaths.Connect(path);
             socket.Send(question);
             using var stream = new NetworkStream(socket);
-            using var reader = new StreamReader(stream, Encoding.UTF8);
-            var line = reader.ReadLine() ?? throw new IOException("it closed the connection");
-            var response = JsonSerializer.Deserialize(line, ControlJson.Default.ControlResponse)
+            var response = JsonSerializer.Deserialize(ReadLine(stream), ControlJson.Default.ControlResponse)
                 ?? throw new IOException("its response was empty");
             return response.Ok ? response : throw new AgentException(response.Error ?? "The agent refused.");
         }
@@ -54,5 +52,14 @@ public static class ControlClient
             throw new AgentException($"No agent answers at {path} ({e.Message}). See: systemctl status clusterportal-agent",
                 ExitCodes.NotRunning);
         }
+    }
+
+    /// <summary>As bytes, because the answer about a large cluster has megabytes. Nothing follows it on the connection.</summary>
+    private static ReadOnlySpan<byte> ReadLine(NetworkStream stream)
+    {
+        var line = new ArrayBufferWriter<byte>();
+        while (line.WrittenSpan is not [.., (byte)'\n'] && stream.Read(line.GetSpan(4096)) is > 0 and var length)
+            line.Advance(length);
+        return line.WrittenCount > 0 ? line.WrittenSpan : throw new IOException("it closed the connection");
     }
 }

@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Platform.Errors;
 
@@ -10,6 +12,9 @@ public sealed class ControlServer : IDisposable
 {
     private const int LongestRequest = 32 * 1024 * 1024; // it can hold a revision
     private const int Timeout = 5_000;
+
+    /// <summary>Most answers carry JSON as text. The default encoder would write six bytes for each of its quotes.</summary>
+    private static readonly JsonWriterOptions ShortEscapes = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly string _path;
@@ -107,7 +112,11 @@ public sealed class ControlServer : IDisposable
             _listener.Dispose();
         try
         {
-            stream.Write([.. JsonSerializer.SerializeToUtf8Bytes(answer, ControlJson.Default.ControlResponse), (byte)'\n']);
+            var line = new ArrayBufferWriter<byte>();
+            using (var writer = new Utf8JsonWriter(line, ShortEscapes))
+                JsonSerializer.Serialize(writer, answer, ControlJson.Default.ControlResponse);
+            line.Write("\n"u8);
+            stream.Write(line.WrittenSpan);
         }
         finally
         {
