@@ -2,6 +2,7 @@ using ClusterPortal.Client.Components.Editing;
 using ClusterPortal.Client.Components.Operations;
 using ClusterPortal.Client.Layout;
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -56,6 +57,9 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
 
     /// <summary>The present state comes from memory, so the first drawing of a page does not wait for the database.</summary>
     public bool MayReadHistory => RendererInfo.IsInteractive && Status?.PortalTrouble != Codes.DatabaseAway;
+
+    /// <summary>A page is drawn twice, before and after it becomes interactive. The YAML of a long topology is made only once.</summary>
+    protected bool MayShow(TopologyDraft draft) => RendererInfo.IsInteractive || draft.Text.Length <= DocumentEditor.MaxTyped;
 
     [Inject]
     public IPortal Portal { get; set; } = null!;

@@ -5,20 +5,37 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Client.Model.Editing;
 
 /// <summary>A topology as the editor shows it, with what is wrong in it.</summary>
-/// <param name="Text">YAML, as the user typed it.</param>
-/// <param name="Json">The draft's text: canonical for a topology, other JSON on the same lines, or else the text itself.</param>
-public sealed record YamlDocument(string Text, string Json, IReadOnlyList<(int Line, ValidationProblem Problem)> Problems)
+public sealed class YamlDocument
 {
     private const int MostProblems = 100;
 
-    public bool HasSyntaxError => Problems is [{ Problem.Code: "not-yaml" }];
+    private IReadOnlyList<(int Line, ValidationProblem Problem)>? _problems;
+
+    private YamlDocument(string text, string json, IReadOnlyList<(int Line, ValidationProblem Problem)>? problems)
+    {
+        Text = text;
+        Json = json;
+        _problems = problems;
+    }
+
+    /// <value>YAML, as the user typed it.</value>
+    public string Text { get; }
+
+    /// <value>The draft's text: canonical for a topology, other JSON on the same lines, or else the text itself.</value>
+    public string Json { get; }
+
+    /// <value>Those of a topology are found only when they are asked for, because a page that shows a long one does not.</value>
+    public IReadOnlyList<(int Line, ValidationProblem Problem)> Problems => _problems ??= Read(Text).Problems;
+
+    public bool HasSyntaxError => _problems is [{ Problem.Code: "not-yaml" }];
 
     /// <summary>Shows a draft's text with only the fields that differ from their defaults.</summary>
     public static YamlDocument OfDraft(string json)
     {
-        var text = CanonicalJson.Parse(json).Topology is { } topology ? Yaml.FromJson(SparseJson.Write(topology))
-            : DocumentEditor.Read(json) is null ? json : Yaml.FromJson(json);
-        return Read(text) with { Json = json };
+        if (CanonicalJson.Parse(json).Topology is { } topology)
+            return new(Yaml.FromJson(SparseJson.Write(topology)), json, problems: null);
+        var text = DocumentEditor.Read(json) is null ? json : Yaml.FromJson(json);
+        return new(text, json, Read(text).Problems);
     }
 
     public static YamlDocument Read(string text)
