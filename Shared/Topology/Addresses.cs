@@ -30,7 +30,7 @@ public static class Addresses
     {
         if (!IPAddress.TryParse(text, out var address) || text.Contains('%', StringComparison.Ordinal) || text.Contains('[', StringComparison.Ordinal))
             return null;
-        return address.AddressFamily is AddressFamily.InterNetwork && text.Count(c => c == '.') != 3 ? null : address;
+        return address.AddressFamily is AddressFamily.InterNetwork && text.AsSpan().Count('.') != 3 ? null : address;
     }
 
     /// <summary>A prefix length from <c>24</c> or <c>255.255.255.0</c>.</summary>

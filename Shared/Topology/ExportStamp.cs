@@ -32,10 +32,11 @@ public sealed partial record ExportStamp(long Revision, string Hash)
     public override string ToString() => NamesContent ? Hash : string.Create(CultureInfo.InvariantCulture, $"{Revision}-{Hash}");
 
     /// <summary>Whether the document is the export with this content, in its full or short form, without even a default added.</summary>
-    public bool Fits(string json)
+    public bool Fits(string json) => CanonicalJson.Parse(json).Topology is { } topology && Fits(json, topology);
+
+    /// <param name="topology">What <see cref="CanonicalJson.Parse"/> has made of the document.</param>
+    public bool Fits(string json, ClusterTopology topology)
     {
-        if (CanonicalJson.Parse(json).Topology is not { } topology)
-            return false;
         var full = CanonicalJson.WriteIndented(topology);
         if (OfContent(full) != this)
             return false;

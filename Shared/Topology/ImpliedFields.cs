@@ -117,7 +117,7 @@ internal static class ImpliedFields
     private static string?[] Question(HealthCheck check) =>
         [check.Service, check.Request, check.Receive, check.Statuses, check.Method, check.VirtualHost, check.Login, check.Database];
 
-    private static bool HasEffect(CheckUse use) => !FieldEffects.Check.Misleading(use).Any();
+    private static bool HasEffect(CheckUse use) => FieldEffects.Check.Misleading(use).Count == 0;
 
     private static List<JsonElement> Entries(JsonElement parent, string list) =>
         parent.TryGetProperty(list, out var entries) ? [.. entries.EnumerateArray()] : [];

@@ -14,6 +14,10 @@ public sealed record SecretReference(string Place, string Source, string Name)
     public const string FromEnv = "fromEnv";
     public const string FromFile = "fromFile";
 
+    /// <summary>False: this YAML or JSON has none, and need not be parsed to find that out. A key can be spelled with escapes.</summary>
+    public static bool MayBeIn(string text) => text.Contains(FromEnv, StringComparison.Ordinal)
+        || text.Contains(FromFile, StringComparison.Ordinal) || text.Contains('\\', StringComparison.Ordinal);
+
     /// <summary>The references in a document, and what else is wrong with its shape.</summary>
     public static (IReadOnlyList<SecretReference> Found, IReadOnlyList<ValidationProblem> Problems) In(JsonElement document)
     {

@@ -1,15 +1,16 @@
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
+using YamlDotNet.Core.Events;
 
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>JSON documents as YAML 1.2 and back; only at the edge, everything inside is JSON.</summary>
 public static partial class Yaml
 {
+    internal const string Null = "null";
+
     /// <exception cref="FormatException">It is no YAML, or nothing that JSON could say; with line and column.</exception>
     public static string ToJson(string yaml) => new YamlAsJson(keepLines: false).Write(Read(yaml));
 
@@ -46,44 +47,76 @@ public static partial class Yaml
     public static string FromJson(string json)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture);
-        new YamlStream(new YamlDocument(Node(JsonNode.Parse(json)))).Save(text, assignAnchors: false);
+        using var document = JsonDocument.Parse(json);
+        var emitter = new Emitter(text);
+        emitter.Emit(new StreamStart());
+        emitter.Emit(new DocumentStart());
+        Emit(emitter, document.RootElement, new(StringComparer.Ordinal));
+        emitter.Emit(new DocumentEnd(isImplicit: false));
+        emitter.Emit(new StreamEnd());
         const string end = "...\n";
         var written = text.ToString().Replace("\r\n", "\n", StringComparison.Ordinal);
         return written.EndsWith(end, StringComparison.Ordinal) ? written[..^end.Length] : written;
     }
 
-    /// <summary>The core schema of YAML 1.2 (10.3.2): what is quoted is text.</summary>
-    internal static JsonValue? Scalar(string text, ScalarStyle style)
+    /// <summary>A scalar as JSON writes it, by the core schema of YAML 1.2 (10.3.2). Null: it is text, as is all that is quoted.</summary>
+    internal static string? Literal(string text, ScalarStyle style)
     {
         if (style is not (ScalarStyle.Plain or ScalarStyle.Any))
-            return JsonValue.Create(text);
+            return null;
         return text switch
         {
-            "" or "~" or "null" or "Null" or "NULL" => null,
-            "true" or "True" or "TRUE" => JsonValue.Create(true),
-            "false" or "False" or "FALSE" => JsonValue.Create(false),
-            _ when long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole) => JsonValue.Create(whole),
-            _ => JsonValue.Create(text),
+            "" or "~" or "null" or "Null" or "NULL" => Null,
+            "true" or "True" or "TRUE" => "true",
+            "false" or "False" or "FALSE" => "false",
+            _ when long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole) =>
+                whole.ToString(CultureInfo.InvariantCulture),
+            _ => null,
         };
     }
 
-    private static YamlNode Node(JsonNode? node) => node switch
+    /// <param name="texts">Those that were written so far. Most of a document is the same few keys and words.</param>
+    private static void Emit(Emitter emitter, JsonElement value, Dictionary<string, Scalar> texts)
     {
-        JsonObject members =>
-            new YamlMappingNode(members.Select(m => KeyValuePair.Create<YamlNode, YamlNode>(Text(m.Key), Node(m.Value)))),
-        JsonArray items => new YamlSequenceNode(items.Select(Node)),
-        JsonValue value when value.GetValueKind() == JsonValueKind.String => Text(value.GetValue<string>()),
-        null => new YamlScalarNode("null"),
-        _ => new YamlScalarNode(node.ToJsonString()),
-    };
+        switch (value.ValueKind)
+        {
+            case JsonValueKind.Object:
+                emitter.Emit(new MappingStart());
+                foreach (var member in value.EnumerateObject())
+                {
+                    emitter.Emit(Text(member.Name, texts));
+                    Emit(emitter, member.Value, texts);
+                }
+
+                emitter.Emit(new MappingEnd());
+                break;
+            case JsonValueKind.Array:
+                emitter.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, isImplicit: true, SequenceStyle.Any));
+                foreach (var item in value.EnumerateArray())
+                    Emit(emitter, item, texts);
+                emitter.Emit(new SequenceEnd());
+                break;
+            case JsonValueKind.String:
+                emitter.Emit(Text(value.GetString()!, texts));
+                break;
+            default:
+                emitter.Emit(Untagged(value.GetRawText(), ScalarStyle.Any));
+                break;
+        }
+    }
 
     /// <summary>Quoted where a reader would take it for something else.</summary>
-    private static YamlScalarNode Text(string text) => new(text)
+    private static Scalar Text(string text, Dictionary<string, Scalar> texts)
     {
-        Style = Scalar(text, ScalarStyle.Plain)?.GetValueKind() == JsonValueKind.String
-            && !double.TryParse(text, CultureInfo.InvariantCulture, out _) && !TypedInYaml11().IsMatch(text)
-            ? ScalarStyle.Any : ScalarStyle.DoubleQuoted,
-    };
+        if (texts.TryGetValue(text, out var known))
+            return known;
+        var isPlain = Literal(text, ScalarStyle.Plain) is null
+            && !double.TryParse(text, CultureInfo.InvariantCulture, out _) && !TypedInYaml11().IsMatch(text);
+        return texts[text] = Untagged(text, isPlain ? ScalarStyle.Any : ScalarStyle.DoubleQuoted);
+    }
+
+    private static Scalar Untagged(string text, ScalarStyle style) =>
+        new(AnchorName.Empty, TagName.Empty, text, style, isPlainImplicit: true, isQuotedImplicit: false);
 
     /// <summary>PyYAML, and so Ansible, also has these booleans, numbers, dates and special keys.</summary>
     [GeneratedRegex(@"^(y|n|yes|no|on|off|=|<<|[-+]?(\.inf|\.nan|0[xob][0-9a-f_]+|[0-9][0-9_]*(:[0-5]?[0-9])*(\.[0-9_]*)?)"

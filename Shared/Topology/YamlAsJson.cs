@@ -26,7 +26,7 @@ internal sealed class YamlAsJson(bool keepLines)
         switch (value)
         {
             case YamlScalar scalar:
-                Scalar(scalar, Yaml.Scalar(scalar.Text, scalar.Style));
+                Scalar(scalar, Yaml.Literal(scalar.Text, scalar.Style));
                 break;
             case YamlSequence sequence:
                 List('[', sequence.Items, Value, ']');
@@ -53,14 +53,22 @@ internal sealed class YamlAsJson(bool keepLines)
     private void Member((YamlScalar Key, YamlValue Value) member)
     {
         Align(member.Key);
-        Scalar(member.Key, JsonValue.Create(member.Key.Text));
+        Scalar(member.Key, literal: null);
         _json.Append(':');
         Value(member.Value);
     }
 
-    private void Scalar(YamlScalar typed, JsonValue? value)
+    /// <param name="literal">Null: it is text.</param>
+    private void Scalar(YamlScalar typed, string? literal)
     {
-        if (_json.Append(value?.ToJsonString(Unescaped) ?? "null").Length > CanonicalJson.MaxLength)
+        var text = typed.Text;
+        if (literal is not null)
+            _json.Append(literal);
+        else if (text.AsSpan().ContainsAnyExceptInRange(' ', '~') || text.AsSpan().ContainsAny('"', '\\'))
+            _json.Append(JsonValue.Create(text).ToJsonString(Unescaped));
+        else
+            _json.Append('"').Append(text).Append('"');
+        if (_json.Length > CanonicalJson.MaxLength)
             throw YamlValue.TooLarge(typed.At, CanonicalJson.MaxLength, "characters");
     }
 

@@ -26,6 +26,7 @@ internal sealed class YamlSpelling
     };
 
     private readonly Dictionary<Type, IReadOnlyList<string>> _words = [];
+    private readonly Dictionary<JsonTypeInfo, Dictionary<string, KnownField>> _fields = [];
 
     public static YamlValue Normalize(YamlValue document) => document is not YamlMapping root ? document : new YamlSpelling().Fields(
         root with { Members = [.. root.Members.Where(member => !member.Key.Text.StartsWith(Extension, StringComparison.Ordinal))] },
@@ -38,7 +39,7 @@ internal sealed class YamlSpelling
 
     private YamlValue Value(YamlValue value, Type type, IEnumerable<string>? choices = null) => (value, Model(type)) switch
     {
-        (YamlScalar scalar, { Kind: JsonTypeInfoKind.None }) when Yaml.Scalar(scalar.Text, scalar.Style) is not null =>
+        (YamlScalar scalar, { Kind: JsonTypeInfoKind.None }) when Yaml.Literal(scalar.Text, scalar.Style) != Yaml.Null =>
             Scalar(scalar, Nullable.GetUnderlyingType(type) ?? type, choices ?? []),
         (YamlScalar mode, var model) when type == typeof(Failback) && IsFailbackMode(mode.Text) =>
             Fields(new YamlMapping(mode.At, [(new(mode.At, "mode"), mode)], IsBlock: false), model),
@@ -67,10 +68,17 @@ internal sealed class YamlSpelling
         return fields with { Members = [.. fields.Members.Select(member => (member.Key, Field(model, member.Key.Text, member.Value)))] };
     }
 
-    private YamlValue Field(JsonTypeInfo model, string name, YamlValue value) =>
-        model.Properties.FirstOrDefault(property => property.Name == name) is { Get: not null } field
-            ? Value(value, field.PropertyType, Choices.GetValueOrDefault((model.Type, name)))
-            : value;
+    private YamlValue Field(JsonTypeInfo model, string name, YamlValue value)
+    {
+        if (!_fields.TryGetValue(model, out var fields))
+        {
+            _fields[model] = fields = model.Properties.Where(field => field.Get is not null).ToDictionary(
+                field => field.Name, field => new KnownField(field.PropertyType, Choices.GetValueOrDefault((model.Type, field.Name))),
+                StringComparer.Ordinal);
+        }
+
+        return fields.TryGetValue(name, out var known) ? Value(value, known.Type, known.Words) : value;
+    }
 
     private YamlScalar Scalar(YamlScalar typed, Type type, IEnumerable<string> choices)
     {
@@ -119,4 +127,6 @@ internal sealed class YamlSpelling
     };
 
     private static bool Same(string word, string typed) => word.Equals(typed, StringComparison.OrdinalIgnoreCase);
+
+    private sealed record KnownField(Type Type, IEnumerable<string>? Words);
 }

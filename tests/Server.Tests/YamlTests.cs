@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests;
@@ -20,6 +21,17 @@ public sealed class YamlTests
     [InlineData("2026-01-02")]
     public void What_yaml_1_1_would_not_read_as_text_is_quoted(string text) =>
         Assert.Equal($"\"{text}\": \"{text}\"\n", Yaml.FromJson($"{{\"{text}\": \"{text}\"}}"));
+
+    [Theory]
+    [InlineData("a <b> & c+d")]
+    [InlineData("a \"b\" \\ c")]
+    [InlineData("a\tb\nc\u007F")]
+    [InlineData("网站")]
+    public void Text_keeps_its_characters(string text)
+    {
+        var json = Yaml.ToJson(Yaml.FromJson(JsonSerializer.Serialize<string[]>([text, text])));
+        Assert.Equal([text, text], JsonSerializer.Deserialize<string[]>(json)!);
+    }
 
     [Fact]
     public void A_hook_survives_a_tool_that_has_turned_on_into_true() => Assert.Equal(NotifyEvent.Start, CanonicalJson.Read(

@@ -20,7 +20,7 @@ internal sealed record AppliedFile(ClusterTopology Written, string Json, ExportS
     /// <summary>A full export lists these for every node, whatever their values.</summary>
     private static readonly string[] ExportedNodeFields = ["priority", "votes", "roles", "addresses", "standby", "maintenance"];
 
-    public bool IsUnchangedExport => Stamp is not null && Stamp.Fits(Json);
+    public bool IsUnchangedExport => Stamp is not null && Stamp.Fits(Json, Written);
 
     /// <value>Servers are matched by their addresses. Validation refuses a file with a malformed one afterwards.</value>
     private bool CanBeMatched => ServiceServer.All(Written).All(one => IPAddress.TryParse(one.Server.Address, out _));

@@ -31,7 +31,7 @@ internal sealed record ResolvedTopology(string Json, bool HasSecrets, IReadOnlyL
         (IReadOnlyList<SecretReference> Found, IReadOnlyList<ValidationProblem> Problems) search;
         try
         {
-            json = file.IsJson ? json : Yaml.ToJsonOnSameLines(json);
+            json = file.IsJson ? json : file.YamlAsJson;
             search = SecretReference.In(JsonElement.Parse(json));
         }
         catch (FormatException e)

@@ -20,6 +20,10 @@ internal sealed partial class TopologyFile
 
     private readonly Dictionary<string, Mark> _places = new(StringComparer.Ordinal);
     private readonly Dictionary<AnchorName, string> _anchors = [];
+
+    /// <summary>Each step adds to the places. It goes only as far as is needed, because a large file takes long to parse.</summary>
+    private readonly IEnumerator<string> _indexing;
+
     private JsonNode? _edited;
 
     public TopologyFile(string path, string text)
@@ -27,22 +31,8 @@ internal sealed partial class TopologyFile
         (Path, Text, Stamp) = (path, text, ExportStamp.In(text));
         var json = ParseJson(text);
         IsJson = json is not null || path.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
-        try
-        {
-            var parser = new Parser(new StringReader(IsJson ? text.Replace('\t', ' ') : text));
-            parser.Consume<StreamStart>();
-            while (_places.Count <= 1 && parser.TryConsume<DocumentStart>(out _))
-            {
-                _places.Clear(); // of an empty document
-                Index(parser, "", depth: 0);
-                parser.Consume<DocumentEnd>();
-            }
-        }
-        catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException or OverflowException)
-        {
-            // Validation reports what is wrong with it.
-        }
-
+        _indexing = Index().GetEnumerator();
+        Reach("/name");
         if (json is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("name", out var name))
             Name = name.GetRawText().Trim('"');
     }
@@ -52,6 +42,9 @@ internal sealed partial class TopologyFile
     public string Text { get; }
 
     public bool IsJson { get; }
+
+    /// <exception cref="FormatException">It is not YAML.</exception>
+    public string YamlAsJson => field ??= Yaml.ToJsonOnSameLines(Text);
 
     /// <value>Sent in place of the text; null if the file refers to no secret.</value>
     public string? JsonWithSecrets { get; set; }
@@ -92,7 +85,7 @@ internal sealed partial class TopologyFile
             return $"{problem.Severity}: {named}{WithoutPlace(problem)}";
         }
 
-        while (pointer.Length > 0 && !_places.ContainsKey(pointer))
+        while (pointer.Length > 0 && !Reach(pointer))
             pointer = pointer[..Math.Max(0, pointer.LastIndexOf('/'))];
         var place = _places.TryGetValue(pointer, out var at) ? string.Create(CultureInfo.InvariantCulture, $":{at.Line}:{at.Column}") : "";
         var where = problem.Pointer.Length > 0 ? problem.Pointer + ": " : "";
@@ -119,7 +112,37 @@ internal sealed partial class TopologyFile
         }
     }
 
-    private void Index(Parser parser, string pointer, int depth)
+    /// <summary>Reads on until the place of this field is known. False: the file has no such field.</summary>
+    private bool Reach(string pointer)
+    {
+        try
+        {
+            var hasMore = true;
+            while (hasMore && !_places.ContainsKey(pointer))
+                hasMore = _indexing.MoveNext();
+        }
+        catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException or OverflowException)
+        {
+            // Validation reports what is wrong with it.
+        }
+
+        return _places.ContainsKey(pointer);
+    }
+
+    private IEnumerable<string> Index()
+    {
+        var parser = new Parser(new StringReader(IsJson ? Text.Replace('\t', ' ') : Text));
+        parser.Consume<StreamStart>();
+        while (_places.Count <= 1 && parser.TryConsume<DocumentStart>(out _))
+        {
+            _places.Clear(); // of an empty document
+            foreach (var reached in Index(parser, "", depth: 0))
+                yield return reached;
+            parser.Consume<DocumentEnd>();
+        }
+    }
+
+    private IEnumerable<string> Index(Parser parser, string pointer, int depth)
     {
         if (pointer.Length > LongestPointer)
             pointer = "/"; // no field has it, and reading on keeps the limit of depth
@@ -131,14 +154,20 @@ internal sealed partial class TopologyFile
             _anchors[anchored.Anchor] = anchored.Value;
         if (pointer == "/name")
             Name = value is AnchorAlias alias ? _anchors.GetValueOrDefault(alias.Value) : (value as Scalar)?.Value;
+        yield return pointer;
         for (var i = 0; value is SequenceStart && !parser.TryConsume<SequenceEnd>(out _); i++)
-            Index(parser, JsonPointer.Append(pointer, i), depth + 1);
+        {
+            foreach (var reached in Index(parser, JsonPointer.Append(pointer, i), depth + 1))
+                yield return reached;
+        }
+
         while (value is MappingStart && !parser.TryConsume<MappingEnd>(out _))
         {
             var key = parser.Consume<Scalar>();
             var member = JsonPointer.Append(pointer, key.Value);
             _places.TryAdd(member, key.Start);
-            Index(parser, member, depth + 1);
+            foreach (var reached in Index(parser, member, depth + 1))
+                yield return reached;
         }
     }
 

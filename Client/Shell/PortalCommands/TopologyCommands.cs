@@ -159,9 +159,12 @@ internal static class TopologyCommands
         // A file without a usable name is still sent: the portal says what is wrong with it.
         var cluster = file.Name is { } name && name.Any(char.IsAsciiLetterOrDigit) && !name.Any(char.IsControl) ? name : "-";
         var current = await FindAsync(session, cluster);
-        var isRestore = current is not null && await LaterChanges.IsUnchangedExportAsync(session, current, file);
-        var keep = isRestore ? KeepAll : KeepUnlisted;
+        // The portal recognises an unchanged export by this comment. A large file is parsed here only if StaysOutdated must know too.
+        var isStamped = file is { IsJson: false, Stamp.NamesContent: true };
+        var keep = isStamped ? KeepUnlisted : await KeepOfAsync(session, current, file);
         var forecast = await ForecastAsync(session, cluster, file, current, keep);
+        if (isStamped && KeepsWork(forecast))
+            keep = await KeepOfAsync(session, current, file);
         if (current is not null && forecast.Plan.Changes is [_, ..] planned)
         {
             var erased = await LaterChanges.UndoneAsync(session, current, file, planned);
@@ -171,10 +174,16 @@ internal static class TopologyCommands
         return new Change(file, cluster, current, forecast, keep);
     }
 
+    private static async Task<string> KeepOfAsync(Session session, PortalAnswer? current, TopologyFile file) =>
+        current is not null && await LaterChanges.IsUnchangedExportAsync(session, current, file) ? KeepAll : KeepUnlisted;
+
+    private static bool KeepsWork(ShownPlan forecast) => forecast.Plan.Problems.Any(problem =>
+        problem.Code is OperationKind.Drain or OperationKind.Maintenance or ExclusionReason.Disabled);
+
     /// <summary>A file without references is left to the portal, which may know more fields than this program.</summary>
     private static void ResolveSecrets(TopologyFile file)
     {
-        if (ResolvedTopology.WithSecrets(file) is not { HasSecrets: true } resolved)
+        if (!SecretReference.MayBeIn(file.Text) || ResolvedTopology.WithSecrets(file) is not { HasSecrets: true } resolved)
             return;
         file.JsonWithSecrets = resolved.Problems.Count == 0 ? resolved.Json
             : throw new CliException(ExitCode.Invalid, $"{file.Path} cannot be used. Nothing was changed.")
@@ -219,8 +228,6 @@ internal static class TopologyCommands
     private sealed record Change(TopologyFile File, string Cluster, PortalAnswer? Current, ShownPlan Forecast, string Keep)
     {
         /// <value>A restored export still says "drain: false". That counts once the file is edited, and must then be noticed.</value>
-        public bool StaysOutdated =>
-            Keep == KeepAll && Forecast.Plan.Problems.Any(problem =>
-                problem.Code is OperationKind.Drain or OperationKind.Maintenance or ExclusionReason.Disabled);
+        public bool StaysOutdated => Keep == KeepAll && KeepsWork(Forecast);
     }
 }

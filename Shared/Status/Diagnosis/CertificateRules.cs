@@ -31,8 +31,7 @@ public static class CertificateRules
     /// <summary>A server that is down has a problem already.</summary>
     private static IEnumerable<Certificate> OfRealServers(ClusterView view, DateTimeOffset horizon) =>
         from report in view.Deciding
-        from check in report.Checks
-        where check.CertificateEnds < horizon && check.State == CheckState.Up
+        from check in report.Checks.Where(check => check.CertificateEnds < horizon && check.State == CheckState.Up)
         select new Certificate(check.RealServer, check.CertificateEnds!.Value, report.Node, SubjectKind.RealServer, check.RealServer,
             $"The health check of {check.Service} sees it.", ProblemRemedies.RenewCertificate)
         { Service = check.Service };

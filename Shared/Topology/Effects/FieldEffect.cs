@@ -30,6 +30,15 @@ internal enum Effect
 /// <param name="Rows">A field may have several. The first that fits gives the warning.</param>
 internal sealed record FieldTable<T>(IReadOnlyList<string> Always, IReadOnlyList<FieldEffect<T>> Rows)
 {
-    public IEnumerable<FieldEffect<T>> Misleading(T part) =>
-        Rows.Where(row => row.Misleads(part)).DistinctBy(row => row.Field, StringComparer.Ordinal);
+    public IReadOnlyList<FieldEffect<T>> Misleading(T part)
+    {
+        IReadOnlyList<FieldEffect<T>> found = [];
+        for (var i = 0; i < Rows.Count; i++)
+        {
+            if (Rows[i].Misleads(part))
+                found = [.. found.Append(Rows[i]).DistinctBy(row => row.Field, StringComparer.Ordinal)];
+        }
+
+        return found;
+    }
 }

@@ -21,7 +21,7 @@ internal static class TopologyInput
             var parsed = CanonicalJson.Parse(text);
             if (parsed.Problems.Any(problem => problem.Code == "not-json") && !path.EndsWith(".json", StringComparison.OrdinalIgnoreCase))
             {
-                text = Yaml.ToJsonOnSameLines(text);
+                text = file.YamlAsJson;
                 parsed = CanonicalJson.Parse(text);
             }
 
