@@ -120,7 +120,8 @@ public static class PortalServices
             services.AddSingleton<IResumable>(s => new Resumable(kind, s.GetRequiredService<ActionService>().ResumeAsync));
         services.AddSingleton<KeyRotation>();
         services.AddSingleton<IResumable>(s => s.GetRequiredService<KeyRotation>());
-        services.AddSingleton<RolloutServices>().AddSingleton<TrialService>().AddSingleton<ChangeWatch>();
+        services.AddSingleton<RolloutServices>().AddSingleton<TrialService>();
+        services.AddSingleton<ChangeWatchStore>().AddSingleton<ChangeWatch>().AddHostedService(s => s.GetRequiredService<ChangeWatch>());
         services.AddSingleton<IResumable>(s => s.GetRequiredService<TrialService>());
         services.AddSingleton<WhatIfService>();
         services.AddSingleton<ReadinessService>();
