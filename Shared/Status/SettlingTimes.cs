@@ -57,7 +57,7 @@ internal static class SettlingTimes
     private static IEnumerable<HealthCheck> ChecksOf(VirtualService service) => service.RealServers.Select(s => s.Check ?? service.Check);
 
     /// <summary>No node may run it, and it depends on nothing that is still to come.</summary>
-    private static bool IsHopeless(GroupView group) => group is { Plan.WaitingFor: WaitReasons.NoCandidate, Declared.Constraints: [] }
+    public static bool IsHopeless(GroupView group) => group is { Plan.WaitingFor: WaitReasons.NoCandidate, Declared.Constraints: [] }
         && !group.Declared.Resources.Any(resource => resource is PrimaryResource)
         && !GroupConditions.Of(group.Declared).Any(condition => condition.InitFail);
 

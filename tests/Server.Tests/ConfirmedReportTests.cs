@@ -53,7 +53,8 @@ public sealed class ConfirmedReportTests(PortalFixture portal)
         var status = await portal.UntilAsync(_name, s => s.Operations.Any(o => o.EndedAt is not null || o.Steps.Any(IsWaiting)));
         Assert.Equal(OperationState.Running, Assert.Single(status.Operations).State);
 
-        await agent.ReportAsync(Pictures.Report(topology, "lb1", "lb1", revision: 2, sequence: 2));
+        var applied = Pictures.Report(topology, "lb1", "lb1", revision: 2, sequence: 2);
+        await agent.ReportAsync(applied.Serving().Directing(status.Topology.VirtualServices[0]));
         Assert.Equal(OperationState.Done, (await portal.EndedAsync(_name, drain)).State);
 
         static bool IsWaiting(OperationStep step) => step.Detail == "waits for lb1";

@@ -27,10 +27,9 @@ internal static class ControlCommands
     }
 
     /// <summary>People restart the agent after editing agent.conf, so this is when they should learn of a typo in it.</summary>
-    public static async Task RestartAndReportAsync(string state, TimeProvider time, CancellationToken cancellation)
+    public static async Task RestartAndWarnAsync(string state, TimeProvider time, CancellationToken cancellation)
     {
         await RestartAsync(state, time, cancellation);
-        Console.WriteLine("The agent has restarted in place.");
         foreach (var warning in WarningsOf(state).Where(warning => NodeWarning.CodeOf(warning) == NodeWarning.BadSetting))
             await Console.Error.WriteLineAsync("warning: " + NodeWarning.DetailOf(warning));
     }

@@ -26,9 +26,9 @@ internal static class HistoryCommands
         var stamp = AppliedFile.ContentOf(hidden);
         // Whoever asks for an earlier revision means to go back, so only the changes from now on count against that file.
         if (number is not null && state.Standalone.HasKey)
-            ChangeSession.BasesOf(state, current).Exported(stamp, ExportStamp.Of(current.Number, current.Hash));
+            NodeChanges.BasesOf(state, current).Exported(stamp, ExportStamp.Of(current.Number, current.Hash));
         if (format == "json" && state.Standalone.HasKey)
-            ChangeSession.BasesOf(state, current).ExportedAsJson(stamp);
+            NodeChanges.BasesOf(state, current).ExportedAsJson(stamp);
         var files = format == "yaml"
             ? [new("topology.yaml", $"{stamp.Comment}\n{Yaml.FromJson(SparseJson.Write(hidden))}")]
             : ExportFormats.Writers[format](hidden);

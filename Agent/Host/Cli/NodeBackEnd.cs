@@ -3,7 +3,6 @@ using System.CommandLine.Parsing;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
-using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.HostSetup;
 using ClusterPortal.Client.Shell.Output;
@@ -19,7 +18,12 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
 {
     private readonly string _state = parsed.GetRequiredValue(Flags.StateDirectory);
     private readonly Printer _printer = new(parsed.GetRequiredValue(Flags.Output));
-    private bool _hasPortalActed;
+
+    public IChangeBackEnd Changes => new NodeChanges(parsed, time);
+
+    public IActionBackEnd Actions => new NodeActions(parsed, time);
+
+    public CancellationToken Cancel => CancellationToken.None;
 
     /// <value>Null: the node is in no cluster, or the user may not read that.</value>
     private AgentIdentity? Identity =>
@@ -37,8 +41,10 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
             throw new CliException(ExitCode.NotFound, mistake);
         }
 
+        if (OwnService.VerbOf(parsed) is { } verb && Identity?.Portal is not null)
+            return await OwnService.RunAsync(parsed, verb, command);
         var exitCode = await command(this);
-        if (parsed.GetValue(Flags.Reason) is { } reason && !parsed.GetValue(Flags.DryRun) && !_hasPortalActed)
+        if (parsed.GetValue(Flags.Reason) is { } reason && !parsed.GetValue(Flags.DryRun))
             Record(reason);
         return exitCode;
     }
@@ -60,14 +66,6 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
 
     public Task ExportAsync() => Done(() => HistoryCommands.Export(parsed));
 
-    public Task PlanAsync() => ChangeCommands.PlanAsync(Change());
-
-    public Task ApplyAsync() => ChangeCommands.ApplyFileAsync(Change());
-
-    public Task<Draft> DraftAsync() => Task.FromResult(ChangeCommands.DraftOf(Change()));
-
-    public Task EditAsync(Action<Draft> edit) => ChangeCommands.EditAsync(Change(), edit);
-
     public Task HostSetupAsync() => Done(() =>
     {
         var state = StateDirectory.Open(_state);
@@ -75,34 +73,21 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
         HostSetupVerb.Print(parsed, CanonicalJson.ReadStored(held.Document), Identity?.Node);
     });
 
-    public Task RollbackAsync() => ChangeCommands.RollbackAsync(Change());
-
-    public Task<int> ActAsync(ActionVerb verb)
-    {
-        _hasPortalActed = verb.Kind is OperationKind.OutOfService or OperationKind.InService && Identity?.Portal is not null;
-        return _hasPortalActed ? OwnService.RunAsync(parsed, verb) : new NodeActions(parsed, time).RunAsync(verb);
-    }
-
-    public Task DrillAsync() => new NodeActions(parsed, time).DrillAsync(Identity?.Node);
-
     private static Task Done(Action command)
     {
         command();
         return Task.CompletedTask;
     }
 
-    private ChangeSession Change() => new(parsed, time, CancellationToken.None);
-
     /// <summary>Without a portal there is no audit log, so the reason becomes an event.</summary>
     private void Record(string reason)
     {
         var verb = string.Join(' ', parsed.Tokens.Where(token => token.Type == TokenType.Command).Select(token => token.Value));
         var subjects = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(one => one.Tokens).Select(token => token.Value);
-        var user = Environment.GetEnvironmentVariable("SUDO_USER") ?? Environment.UserName;
         var target = subjects.FirstOrDefault(subject => !subject.Contains("://", StringComparison.Ordinal)); // a URL may be a secret
         try
         {
-            ControlClient.Ask(_state, new(EventKind.OperatorAction, Target: target) { Arguments = [verb, user, reason] });
+            ControlClient.Ask(_state, new(EventKind.OperatorAction, Target: target) { Arguments = [verb, NodeOperation.User, reason] });
         }
         catch (AgentException e)
         {

@@ -6,13 +6,18 @@ using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Client.Shell.PortalCommands;
 using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
 /// <summary><c>out-of-service</c> and <c>in-service</c> on a portal's node, which asks the portal for them with its agent's key.</summary>
 internal static class OwnService
 {
-    public static async Task<int> RunAsync(ParseResult parsed, ActionVerb verb)
+    /// <summary>Null: the command is another one.</summary>
+    public static ActionVerb? VerbOf(ParseResult parsed) => ActionVerb.All.FirstOrDefault(verb =>
+        verb.Kind is OperationKind.OutOfService or OperationKind.InService && verb.Kind == parsed.CommandResult.Command.Name);
+
+    public static async Task<int> RunAsync(ParseResult parsed, ActionVerb verb, Func<IBackEnd, Task<int>> command)
     {
         var state = StateDirectory.Open(parsed.GetRequiredValue(Flags.StateDirectory));
         var identity = state.ReadIdentity()!;
@@ -28,7 +33,7 @@ internal static class OwnService
         var node = new NodeSignIn(identity.Node, cancel => new PortalClient(address.Text, handler.NewClient(), cancel));
         try
         {
-            return await Session.RunAsync(parsed, session => new PortalBackEnd(session).ActAsync(verb), node);
+            return await Session.RunAsync(parsed, session => command(new PortalBackEnd(session)), node);
         }
         catch (CliException e) when (e.Code == ExitCode.Unreachable)
         {

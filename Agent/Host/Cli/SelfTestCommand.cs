@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
@@ -12,14 +13,18 @@ namespace ClusterPortal.Agent.Host.Cli;
 /// <summary><c>self-test</c>: tries a virtual service for real, from the director that holds its address. It needs no running agent.</summary>
 internal static class SelfTestCommand
 {
-    public static int Run(string directory, string? name)
+    public static ActionProgress Run(string directory, string? name)
     {
         var state = StateDirectory.Open(directory);
         if (state.ReadRevision() is not { } revision || CanonicalJson.Parse(revision.Document).Topology is not { } topology)
             throw new AgentException($"There is no revision in {directory}. Enrol first, or give the state directory with --state-dir.", ExitCodes.NotEnrolled);
         var services = new DeclaredServices(topology);
         if (name is not null && services.Find(name) is null)
-            throw new AgentException($"Revision {revision.Number} has no virtual service {name}. It has: {string.Join(", ", services.All.Select(s => s.Service.Name))}.");
+        {
+            var known = string.Join(", ", services.All.Select(s => s.Service.Name));
+            throw new AgentException($"Revision {revision.Number} has no virtual service {name}. It has: {known}.", ExitCodes.ConfigErrors);
+        }
+
         using var kernel = new LinuxKernel();
         if (state.ReadIdentity() is { } identity && !topology.MayDirect(identity.Node))
             throw new AgentException($"{identity.Node} is not a director. Run this on the active director, which status shows.");
@@ -29,18 +34,21 @@ internal static class SelfTestCommand
         if (tried.Count == 0)
             throw new AgentException("This node holds no VIP of a virtual service. Run this on the active director, which status shows.");
         var traffic = ReadTraffic(directory);
-        var ok = true;
+        List<string> findings = [];
+        List<string> failed = [];
         foreach (var declared in tried)
         {
             var test = new SelfTest(kernel, kernel.Ipvs, declared, services.Nodes) { Traffic = traffic };
             var result = test.Run();
-            Console.WriteLine($"{declared.Service.Name}: {Summary(result, test.HasServedClient)}");
-            foreach (var finding in result.Findings ?? [])
-                Console.WriteLine("  " + finding);
-            ok &= result is { Ok: true, FailedServers: null or [] };
+            findings.Add($"{declared.Service.Name}: {Summary(result, test.HasServedClient)}");
+            findings.AddRange((result.Findings ?? []).Select(finding => "  " + finding));
+            if (result is not { Ok: true, FailedServers: null or [] })
+                failed.Add(declared.Service.Name);
         }
 
-        return ok ? ExitCodes.Ok : ExitCodes.Failed;
+        return failed.Count == 0
+            ? new(OperationState.Done, findings)
+            : new(OperationState.Failed, findings) { Error = $"The self-test has failed for {string.Join(", ", failed)}." };
     }
 
     private static IReadOnlyList<TrafficReport> ReadTraffic(string directory)

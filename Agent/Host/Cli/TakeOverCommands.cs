@@ -7,6 +7,7 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;
 
@@ -16,7 +17,7 @@ namespace ClusterPortal.Agent.Host.Cli;
 internal sealed class TakeOverCommands(ParseResult parsed, TimeProvider time)
 {
     /// <param name="isCheck">Only show what runs where, and what is in the way.</param>
-    public Task<int> TakeOverAsync(bool isCheck) => RunAsync(async (all, state) =>
+    public Task<ActionProgress> TakeOverAsync(bool isCheck) => RunAsync(async (all, state) =>
     {
         var approval = Approval.Of(parsed, CancellationToken.None);
         var terms = new TakeOverTerms
@@ -31,7 +32,7 @@ internal sealed class TakeOverCommands(ParseResult parsed, TimeProvider time)
             : "Nothing is in the way of a take-over.";
     });
 
-    public Task<int> HandBackAsync() => RunAsync(async (all, _) =>
+    public Task<ActionProgress> HandBackAsync() => RunAsync(async (all, _) =>
     {
         Console.WriteLine("warning: The VIPs can be down for a few seconds while the previous software elects its master.");
         await all.HandBackAsync();
@@ -50,15 +51,14 @@ internal sealed class TakeOverCommands(ParseResult parsed, TimeProvider time)
             throw new AgentException("Cancelled. The previous software is still in charge.");
     }
 
-    /// <param name="work">Returns the last line to print.</param>
-    private async Task<int> RunAsync(Func<MemberCutOver, StateDirectory, Task<string>> work)
+    /// <param name="work">Returns the result in words.</param>
+    private async Task<ActionProgress> RunAsync(Func<MemberCutOver, StateDirectory, Task<string>> work)
     {
         var state = StateDirectory.Open(parsed.GetRequiredValue(Flags.StateDirectory));
         // Half way, nothing would fail over. So neither a lost SSH connection nor Ctrl-C ends it.
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
         var all = new MemberCutOver(JoinSecret.Of(state), state.ReadIdentity()!.Node, Members.ThroughAgent(state.Path), time, Console.Out);
-        Console.WriteLine(await work(all, state));
-        return ExitCodes.Ok;
+        return new(OperationState.Done, [await work(all, state)]);
     }
 }

@@ -51,9 +51,19 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             + $"Before a reboot, use out-of-service.";
     }
 
-    public Answer<ActionPlan> Plan() => _view.IsObserved && ObservedActions.NeedsTakeOver(request.Kind)
-        ? Answers.Not<ActionPlan>(Codes.Conflict, ObservedActions.NoEffect)
-        : PlanOfKind();
+    public Answer<ActionPlan> Plan()
+    {
+        if (_view.IsObserved && ObservedActions.NeedsTakeOver(request.Kind))
+            return Answers.Not<ActionPlan>(Codes.Conflict, ObservedActions.NoEffect);
+        return status.Nodes.Any(node => node.Enrolled || node.Report is not null) ? PlanOfKind() : PlanOfKind().As(OnlySaved);
+    }
+
+    private static ActionPlan OnlySaved(ActionPlan plan) => plan.WholeChange is null ? plan : new(plan.Subject)
+    {
+        Why = plan.Why,
+        Change = plan.WholeChange,
+        Findings = _ => [$"No agent is enrolled yet, so the change is only saved."],
+    };
 
     private Answer<ActionPlan> PlanOfKind() => request.Kind switch
     {
@@ -206,7 +216,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             return unknown;
         var failed = status.Nodes.Where(n => request.Node is null ? NeedsCleanup(status, n.Name, group) : n.Name == request.Node)
             .Select(n => n.Name).ToList();
-        return failed.Count == 0 ? Answers.Not<ActionPlan>(Codes.Conflict, $"No node has a recorded failure of {group}.") : Answers.Ok(new ActionPlan($"{group} ({string.Join(", ", failed)})")
+        return Answers.Ok(failed.Count == 0 ? NothingToClean(group) : new ActionPlan($"{group} ({string.Join(", ", failed)})")
         {
             Nodes = failed,
             Command = new(default, request.Kind, group),
@@ -216,6 +226,13 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         });
     }
 
+    /// <summary>A node that only its peers hear may have a failure that no report shows.</summary>
+    private static ActionPlan NothingToClean(string group) => new(group)
+    {
+        Findings = _ => [$"No node has a recorded failure of {group}."],
+        Unmet = now => now.Nodes.Select(node => Unheard(ClusterView.Of(now), node.Name)).FirstOrDefault(unheard => unheard is not null),
+    };
+
     private Answer<ActionPlan> ForServer(Func<string, string, ActionPlan> plan) => request.RealServer is not { } server
         ? Missing("/realServer", $"Specify a real server as address:port.")
         : ForService(service => Answers.Ok(plan(service.Name, server)));
@@ -223,17 +240,26 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     private ActionPlan Drain(string service, string server)
     {
         var drained = ServiceServer.All(status.Topology).Where(one => one.Name == $"{service}/{server}").ToList();
-        return UntilDrained(service, server).Draining(drained, Reserves ?? Reserves.Of(_view, drained));
+        return UntilDrained(service, server, drained).Draining(drained, Reserves ?? Reserves.Of(_view, drained));
     }
 
-    private static ActionPlan UntilDrained(string service, string server) => new($"{service}/{server}")
+    /// <summary>Connections may take a day to end, but a table that stays unknown fails the drain like any other wait.</summary>
+    private static ActionPlan UntilDrained(string service, string server, List<ServiceServer> drained)
     {
-        Why = $"{service}/{server} is drained",
-        Change = topology => ServiceEdits.Drain(topology, $"{service}/{server}"),
-        WaitsFor = now => DrainProgress.OpenConnections(now, service, server),
-        Withdrawal = now => Withdrawals.OfDrain(now, $"{service}/{server}"),
-        ThroughWithin = ConnectionsEnd,
-    };
+        var grace = new GracePeriod(ActionPlan.UsuallyThroughWithin);
+        return new($"{service}/{server}")
+        {
+            Why = $"{service}/{server} is drained",
+            Change = topology => ServiceEdits.Drain(topology, $"{service}/{server}"),
+            WaitsFor = now => DrainProgress.OpenConnections(now, service, server) ?? Unknown(now),
+            Failure = now => grace.Lasting(now, Unknown(now)) is { } unknown ? (Sentence)$"{unknown}." : null,
+            Withdrawal = now => Withdrawals.OfDrain(now, $"{service}/{server}"),
+            ThroughWithin = ConnectionsEnd,
+        };
+
+        Sentence? Unknown(ClusterStatus now) =>
+            Unapplied(now) ?? drained.Select(one => DrainProgress.UntilSeen(ClusterView.Of(now), one)).FirstOrDefault();
+    }
 
     private Answer<ActionPlan> Fence(string target)
     {

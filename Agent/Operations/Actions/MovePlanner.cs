@@ -90,8 +90,20 @@ internal static class MovePlanner
             return null;
         var coordinator = ActionPlanner.CoordinatorOf(view) ?? taker;
         var isPinnedElsewhere = group.PinnedTo is { } pin && pin != target; // by an agent's own command
-        return isPinnedElsewhere || !(hasFailed || IsPreferred(view, group, target)) ? null : Release(view, group, coordinator);
+        if (isPinnedElsewhere || !(hasFailed || IsPreferred(view, group, target)))
+            return null;
+        var release = Release(view, group, coordinator);
+        return hasFailed ? UntilReleased(release, name) : release;
     }
+
+    /// <summary>A failed move waits only for the end of its pin, because its group may be unable to start anywhere.</summary>
+    private static ActionPlan UntilReleased(ActionPlan release, string group) => new(release.Subject)
+    {
+        Nodes = release.Nodes,
+        Command = release.Command,
+        WaitsFor = now => StillPinned(now, group),
+        ThroughWithin = LostPin.Grace,
+    };
 
     /// <summary>The topology ranks it above all other nodes, available or not, and no weight would move the group away from it.</summary>
     public static bool IsPreferred(ClusterView view, GroupView group, string target)

@@ -77,7 +77,8 @@ internal sealed class OutOfServicePlanner(ClusterView before, string node, Reser
     {
         var view = ClusterView.Of(now);
         return ActionPlanner.Unapplied(now)
-            ?? _servers.Select(one => DrainProgress.UntilUnused(view, one)).FirstOrDefault(wait => wait is not null);
+            ?? _servers.Select(one => DrainProgress.UntilSeen(view, one) ?? DrainProgress.UntilUnused(view, one))
+                .FirstOrDefault(wait => wait is not null);
     }
 
     /// <summary>A node that is off already runs nothing. One that only its peers hear may run anything.</summary>

@@ -13,9 +13,6 @@ internal sealed class ActionRollout(IActionHost host)
     /// <summary>After this long, even the time of starts and stops counts against a step's limit.</summary>
     private static readonly TimeSpan LongestUnderWay = TimeSpan.FromHours(1);
 
-    /// <value>The operator's limit for each step, if there is one.</value>
-    public TimeSpan? Limit { get; init; }
-
     /// <param name="step">The host has begun it already.</param>
     public async Task<(ActionStep Result, ClusterStatus End)> FollowAsync(ActionPlan step)
     {
@@ -23,7 +20,11 @@ internal sealed class ActionRollout(IActionHost host)
         if (FailureOf(result) is { } reason && step.Undo(end) is { } undo)
             return await UndoAsync(undo, reason);
         if (result is ActionStep.Failed && step.Afterwards(end, true) is { } tidying)
+        {
             await host.BeginAsync(tidying, isUndo: true);
+            await WatchAsync(tidying);
+        }
+
         if (result is not ActionStep.Done)
             return (result, end);
 
@@ -36,18 +37,18 @@ internal sealed class ActionRollout(IActionHost host)
         return await FollowAsync(next);
     }
 
-    /// <summary>Null: the step has not failed. After the operator's own limit, it goes on unwatched.</summary>
-    private Sentence? FailureOf(ActionStep result) => result switch
+    /// <summary>Null: the step has not failed.</summary>
+    private static Sentence? FailureOf(ActionStep result) => result switch
     {
         ActionStep.Failed failed => failed.Reason,
-        ActionStep.TimedOut late when Limit is null => $"After {late.After.TotalSeconds:0} s, {late.For}.",
+        ActionStep.TimedOut late => $"After {late.After.TotalSeconds:0} s, {late.For}.",
         _ => null,
     };
 
     private async Task<(ActionStep Result, ClusterStatus End)> UndoAsync(ActionPlan undo, Sentence reason)
     {
         await host.BeginAsync(undo with { Why = $"The action is undone. {reason}" }, isUndo: true);
-        var (result, end) = await new ActionRollout(host).FollowAsync(undo);
+        var (result, end) = await FollowAsync(undo);
         Sentence state = result switch
         {
             ActionStep.Done => $"{undo.Subject} is back in service, and clients are served again. Do not switch it off.",
@@ -59,7 +60,7 @@ internal sealed class ActionRollout(IActionHost host)
 
     private async Task<(ActionStep Result, ClusterStatus End)> WatchAsync(ActionPlan step)
     {
-        var limit = Limit ?? step.ThroughWithin;
+        var limit = step.ThroughWithin;
         var began = host.Elapsed;
         var lookedAt = began;
         var underWay = TimeSpan.Zero;
@@ -69,7 +70,7 @@ internal sealed class ActionRollout(IActionHost host)
             var result = step.Next(now);
             if (result is not ActionStep.Waiting waiting)
                 return (result, now);
-            if (Limit is null && underWay < LongestUnderWay && step.IsUnderWay(now))
+            if (underWay < LongestUnderWay && step.IsUnderWay(now))
                 underWay += host.Elapsed - lookedAt;
             lookedAt = host.Elapsed;
             if (lookedAt - began > limit + underWay)

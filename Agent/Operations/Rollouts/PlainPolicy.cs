@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Changes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Rollouts;
@@ -19,6 +20,7 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
 
     private readonly ClusterView _before = ClusterView.Of(start.ReadStatus());
     private ServiceWatch? _watch;
+    private ChangeGoal? _goal;
     private ServiceWatch? _recovery;
     private bool _followsAbsence;
     private long _newest = start.Revision;
@@ -39,6 +41,8 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
 
         var result = _watch.Next(view, now - _watchesSince);
         var reasons = _watch.Reasons(view).ToList();
+        if (result == ServiceResult.Confirmed && start.IsTrial)
+            result = JudgeGoal(view, now - _watchesSince, reasons);
         var isSettling = _followsAbsence && now - _watchesSince < SettlingAfterAbsence;
         var step = result switch
         {
@@ -54,6 +58,7 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
     public void JudgeAnew()
     {
         _watch = null;
+        _goal = null;
         _missesSince = null;
         _followsAbsence = true;
     }
@@ -67,6 +72,17 @@ internal sealed class PlainPolicy(RolloutStart start) : IRolloutPolicy
             ServiceResult.Confirmed => RolloutPhase.Recovered,
             _ => RolloutPhase.NotRecovered,
         };
+    }
+
+    /// <param name="reasons">Gets what is missing as its first entry.</param>
+    private ServiceResult? JudgeGoal(ClusterView view, TimeSpan age, List<string> reasons)
+    {
+        _goal ??= new ChangeGoal(_before, start.ReadPlan(), start.Revision);
+        var (missing, hasFailed) = _goal.Next(view, age);
+        if (missing is null)
+            return ServiceResult.Confirmed;
+        reasons.Insert(0, Sentence.Text(missing));
+        return hasFailed ? ServiceResult.Lost : null;
     }
 
     private void NoteDisturbance(ClusterView view, IReadOnlySet<string> released, DateTimeOffset now)

@@ -14,8 +14,11 @@ internal sealed record RolloutStart(long Revision, string Hash, string Previous,
     /// <value>The revision's own topology. Null: 0.6.0 has started the rollout, which then ends at a later edit.</value>
     public string? Changed { get; init; }
 
-    /// <value>The revision is watched but never undone. It is a rollback, so the operator has rejected the one before it.</value>
+    /// <value>The revision is watched but never undone. It is a rollback, or the operator has consented to a stop.</value>
     public bool IsFinal { get; init; }
+
+    /// <value>The revision is also undone if it misses its purpose, as with a new resource that does not start.</value>
+    public bool IsTrial { get; init; }
 
     /// <param name="action">The action of which the revision is a step, if any. An undo takes back its earlier steps too.</param>
     public static RolloutStart Of(

@@ -43,17 +43,17 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
         Problems = [.. Warnings()],
         Notes = [.. Notes()],
         Lacking = [.. Lacking()],
+        Unstartable = [.. Unstartable()],
         Isolated = [.. Isolated()],
         SilentPings = [.. SilentPings()],
         AllHavePinged = AllHavePinged(),
-        Tried = [.. replies.SelectMany(r => r.Conditions.Where(c => c.State == ConditionState.Passing || !AltersServices),
-            (reply, result) => (reply.Node, result))],
+        Tried = [.. replies.SelectMany(Results, (reply, result) => (reply.Node, result))],
         FailingServers =
         [
             .. from reply in replies
                from asked in reply.Asked.Servers ?? []
-               where !AltersServices && reply.Findings.Any(f =>
-                   f is { Code: DraftFinding.CheckFails, Effect: not DraftEffect.MayFail } && f.Pointer == asked.Pointer)
+               where LacksProgram(reply, CheckPointer(asked)) || (!AltersServices && reply.Findings.Any(f =>
+                   f is { Code: DraftFinding.CheckFails, Effect: not DraftEffect.MayFail } && f.Pointer == asked.Pointer))
                select (reply.Node, asked.Service.Name, IpvsCompiler.ServerName(asked.Service, asked.Server)),
         ],
     };
@@ -107,6 +107,48 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
         select new PingLoss(one.Node, declared.Name);
 
     public bool AllHavePinged() => replies.Count(reply => reply.Pinged) == draft.Nodes.Count;
+
+    /// <summary>A plan runs no program. But a check whose program cannot be run fails, whatever else the draft starts.</summary>
+    private static bool LacksProgram(NodeReply reply, string check) => reply.Findings
+        .Where(finding => finding.Code == DraftFinding.ProgramMissing)
+        .Any(finding => finding.Pointer == check + "/command" || finding.Pointer == check + "/check/command");
+
+    /// <summary>The pointer of the server or the service whose check applies.</summary>
+    private static string CheckPointer(DraftServer asked) =>
+        asked.Server.Check is null ? asked.Pointer.Split("/realServers/")[0] : asked.Pointer;
+
+    private static ConditionReport Failed(DraftCondition asked) => new()
+    {
+        Group = asked.Group,
+        Name = asked.Condition.Name,
+        Kind = "",
+        State = asked.Condition.Reverse ? ConditionState.Passing : ConditionState.Failing,
+        RulesOut = asked.Condition is { Weight: 0, Reverse: false },
+        Weight = Math.Min(asked.Condition.Weight, 0) * (asked.Condition.Reverse ? -1 : 1),
+    };
+
+    private IEnumerable<ConditionReport> Results(NodeReply reply) => reply.Conditions
+        .Where(result => result.State == ConditionState.Passing || !AltersServices)
+        .Concat((reply.Asked.Conditions ?? []).Where(asked => LacksProgram(reply, asked.Pointer)).Select(Failed))
+        .DistinctBy(result => (result.Group, result.Name));
+
+    private IEnumerable<string> Unstartable() =>
+        from reply in replies
+        where reply.Trouble != NodeTrouble.Away
+        let failing = reply.Findings.Where(finding => finding.Effect == DraftEffect.Fails).Select(ResourcePointer)
+            .ToHashSet(StringComparer.Ordinal)
+        from asked in reply.Asked.Groups
+        from change in asked.Changes
+        let fails = failing.Contains(JsonPointer.Append(asked.Pointer + "/resources", change.Index))
+        group fails by asked.Group.Resources[change.Index].Name into results
+        where !results.Contains(false)
+        select results.Key;
+
+    /// <summary>Empty unless the finding keeps a resource from starting.</summary>
+    private static string ResourcePointer(DraftFinding finding) =>
+        finding.Pointer.Split('/') is ["", "groups", var i, "resources", var j, .. not ["syncDaemon" or "attach", ..]]
+            ? $"/groups/{i}/resources/{j}"
+            : "";
 
     private string? PathAt(string pointer, Node node) => pointer.Split('/') switch
     {

@@ -15,6 +15,9 @@ public sealed record DraftReview
     /// <value>The resources that a node could not start.</value>
     public IReadOnlyList<(string Node, string Resource)> Lacking { get; init; } = [];
 
+    /// <value>The new or altered resources that certainly fail on every node which has checked them.</value>
+    public IReadOnlyList<string> Unstartable { get; init; } = [];
+
     /// <value>The nodes that could open none of their heartbeat paths.</value>
     public IReadOnlyList<string> Isolated { get; init; } = [];
 

@@ -26,7 +26,7 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, DraftRev
     public IReadOnlyList<Impact> All() =>
     [
         .. WithoutCommits().Concat(delta.Before.Groups.SelectMany(OfGroup)).Concat(OfServices()).Concat(Resets())
-            .Concat(new AbandonedServers(view, delta).Resets())
+            .Concat(new AbandonedServers(view, delta).Resets()).Concat(Unstartable())
             .DistinctBy(impact => (impact.Kind, impact.Subject)).OrderBy(impact => impact.Effect != ImpactEffect.Stop),
     ];
 
@@ -34,6 +34,23 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, DraftRev
     public bool IsTimed(Served what, Served? successor = null) => fast is { IsWhole: true } && slow is { IsWhole: true }
         && ((slow.Serving.Of(what, successor ?? what)?.Downtime ?? TimeSpan.Zero)
             - (fast.Serving.Of(what, successor ?? what)?.Downtime ?? TimeSpan.Zero)).Duration() < _noise;
+
+    /// <summary>A new resource that no node can start is not served either, and keeps its group from failing over.</summary>
+    private IEnumerable<Impact> Unstartable()
+    {
+        if (review.Unstartable.Count == 0 || view.IsObserved)
+            return [];
+        var known = delta.Before.Groups.Where(one => !one.Disabled).SelectMany(one => one.Resources).Select(KeyOf).ToHashSet();
+        return from declared in delta.After.Groups
+               where declared.Unmanaged != true
+               from key in declared.Resources.IntersectBy(review.Unstartable, one => one.Name, StringComparer.Ordinal).Select(KeyOf)
+               where !known.Contains(key)
+               let message = Sentence.Text($"{Subject(key.Kind, key.Name)} cannot start on any node.")
+               select new Impact(key.Kind, key.Name, ImpactEffect.Stop, message) { Group = declared.Name };
+
+        static (string Kind, string Name) KeyOf(Resource resource) =>
+            resource is IpResource vip ? (ImpactKind.Vip, vip.Address) : (ImpactKind.Resource, resource.Name);
+    }
 
     /// <summary>The primary and its VIP stay up, but every write hangs.</summary>
     private IEnumerable<Impact> WithoutCommits() =>

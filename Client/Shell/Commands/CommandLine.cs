@@ -72,7 +72,7 @@ internal sealed class CommandLine(string program, INodeProgram node)
     private static IEnumerable<Command> OnlyOfPortal() =>
     [
         LoginCommands.Login(), LoginCommands.Logout(), ImportCommand.Build(), CollectCommand.Build(), AlertCommands.Build(),
-        AvailabilityCommand.Build(), .. ActionCommands.OnlyOfPortal(), Operations.Wait(), Operations.Cancel(),
+        AvailabilityCommand.Build(), .. PortalActions.OnlyOfPortal(), Operations.Wait(), Operations.Cancel(),
         AccessCommands.Create(), AccessCommands.Delete(),
     ];
 

@@ -21,14 +21,14 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
         Shared(ConnectionsVerb.Build(), backEnd => backEnd.ConnectionsAsync()),
         Shared(ReportVerb.Build(), backEnd => backEnd.ReportAsync()),
         Shared(ExportVerb.Build(), backEnd => backEnd.ExportAsync()),
-        Shared(ChangeVerbs.Plan(), backEnd => backEnd.PlanAsync()),
-        Shared(ChangeVerbs.Apply(), backEnd => backEnd.ApplyAsync()),
-        Shared(ChangeVerbs.Rollback(), backEnd => backEnd.RollbackAsync()),
-        .. EditVerb.All(Edit),
+        Change(ChangeVerbs.Plan(), (_, flow) => flow.ApplyAsync()),
+        Change(ChangeVerbs.Apply(), (_, flow) => flow.ApplyAsync()),
+        Change(ChangeVerbs.Rollback(), (_, flow) => flow.RollbackAsync()),
+        .. EditVerb.All(verb => Change(ChangeVerbs.WithOptions(verb.Command), verb.RunAsync)),
         Shared(HostSetupVerb.Build(), backEnd => backEnd.HostSetupAsync()),
-        .. ActionVerb.All.Select(verb => WithExitCode(verb.Build(), backEnd => backEnd.ActAsync(verb))),
+        .. ActionVerb.All.Select(verb => Act(verb.Build(), (flow, actions) => flow.RunAsync(actions, verb))),
         Shared(PreviewVerb.Build(), backEnd => backEnd.PreviewAsync()),
-        Shared(DrillVerb.Build(), backEnd => backEnd.DrillAsync()),
+        Act(DrillVerb.Build(), (flow, actions) => flow.DrillAsync(actions)),
         .. FileVerbs.All().Select(verb => WithoutCluster(verb.Command, verb.Run)),
     ];
 
@@ -62,12 +62,17 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
         return get;
     }
 
-    private Command Edit(EditVerb verb) =>
-        WithExitCode(ChangeVerbs.WithOptions(verb.Command), async (parsed, backEnd) =>
-        {
-            await verb.RunAsync(parsed, backEnd);
-            return (int)ExitCode.Ok;
-        });
+    private Command Change(Command command, Func<ParseResult, ChangeFlow, Task> run) => WithExitCode(command, async (parsed, backEnd) =>
+    {
+        await run(parsed, new(parsed, backEnd.Changes, backEnd.Cancel));
+        return (int)ExitCode.Ok;
+    });
+
+    private Command Act(Command command, Func<ActionFlow, IActionBackEnd, Task> run) => WithExitCode(command, async (parsed, backEnd) =>
+    {
+        await run(new(parsed, backEnd.Cancel), backEnd.Actions);
+        return (int)ExitCode.Ok;
+    });
 
     private Command Shared(Command command, Func<IBackEnd, Task> run) => WithExitCode(command, async backEnd =>
     {

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Editing;
+using ClusterPortal.Shared.Status.Changes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Edits;
@@ -21,6 +22,9 @@ internal sealed class Draft(JsonObject document)
 
     /// <value>What the command asks to stop, if anything.</value>
     public NamedStop? NamedStop { get; set; }
+
+    /// <value>What the command waits for, even if the topology says so already.</value>
+    public GroupGoal? Goal { get; set; }
 
     public string Program => HasPortal ? "clusterportal" : "clusterportal-agent";
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Client.Shell.Errors;
@@ -12,45 +11,44 @@ namespace ClusterPortal.Client.Shell.PortalCommands;
 /// <summary>Binds a request to the plan that <see cref="Approval"/> has let pass.</summary>
 internal static class Consent
 {
-    private const int MostPlans = 3;
+    private const int InternalError = 500;
 
-    /// <summary>
-    /// Sends a request with the user's consent, which the portal checks at the moment of the change. If the request would by then do
-    /// worse than its plan, it is planned and approved again.
-    /// </summary>
-    /// <param name="announce">Shows a plan and obtains the consent. It is told whether it must make a new one. Null: there is none.</param>
-    /// <param name="request">Makes the request from its query.</param>
-    /// <param name="isExport">The body began as an export. Only this program knows which later changes came from the same file.</param>
-    public static async Task<PortalAnswer> SendAsync(
-        Session session, Func<bool, Task<ShownPlan?>> announce, Func<string, PortalRequest> request, bool isTrial = false,
-        bool isExport = false)
+    /// <summary>A prediction that fails keeps nobody from acting, unless the command needs it.</summary>
+    public static async Task<ShownPlan> PlanAsync(Session session, string route, JsonNode? request)
     {
-        for (var plans = 1; ; plans++)
+        var needsPlan = session.Args.GetValue(Flags.DryRun) || session.Args.GetValue(Flags.Trial) || session.Approval.IsStrict;
+        try
         {
-            var forecast = await announce(plans > 1);
-            var mayRefuse = forecast is not null && !session.Approval.AllowsAll;
-            var stops = Allowance.NeededFor(forecast?.Plan.Impacts ?? []) == Allowance.Stop;
-            var accept = mayRefuse && (stops || isExport) ? forecast?.Plan.Consent : null;
-            try
-            {
-                var query = PortalRequest.Query(
-                    ("trial", isTrial ? "true" : null), ("allow", session.Args.GetValue(Flags.Allow)), ("accept", accept));
-                var answer = await session.Portal.SendAsync(request(query));
-                WarnOfUnshown(forecast, answer.Json);
-                return answer;
-            }
-            catch (CliException e) when (mayRefuse && e.ProblemType == Codes.ImpactNotAllowed && plans < MostPlans)
-            {
-                Terminal.Note("The cluster has changed since that plan was made, so nothing was done. This is the new plan:");
-            }
+            return ShownPlan.Of(await session.Portal.PostAsync(route, request)).WithObstacles();
+        }
+        catch (CliException e) when (e.Status == InternalError && !needsPlan)
+        {
+            return ShownPlan.Unknown with { Remarks = [$"warning: The portal cannot predict what this interrupts. {e.Message}"] };
         }
     }
 
+    /// <summary>Sends a request with the user's consent, which the portal checks at the moment of the change.</summary>
+    /// <param name="request">Makes the request from its query.</param>
+    public static async Task<PortalAnswer> SendAsync(Session session, ShownPlan plan, Func<string, PortalRequest> request)
+    {
+        // Only this program knows which later changes came from the same export.
+        var needsConsent = Allowance.NeededFor(plan.Plan.Impacts) == Allowance.Stop || plan.File?.Stamp is not null;
+        var query = PortalRequest.Query(
+            ("trial", IsTrial(session, plan) ? "true" : null),
+            ("allow", session.Args.GetValue(Flags.Allow)),
+            ("accept", needsConsent && !session.Approval.AllowsAll ? plan.Plan.Consent : null));
+        var answer = await session.Portal.SendAsync(request(query));
+        WarnOfUnshown(plan, answer.Json);
+        return answer;
+    }
+
+    public static bool IsTrial(Session session, ShownPlan plan) => session.Args.GetValue(Flags.Trial) && plan.Plan.Changes.Count > 0;
+
     /// <summary>Another request may have come between the plan and this one.</summary>
-    private static void WarnOfUnshown(ShownPlan? shown, JsonNode answer)
+    private static void WarnOfUnshown(ShownPlan shown, JsonNode answer)
     {
         var impacts = (answer["impacts"]?.AsArray() ?? []).Select(CliJson.Read<Impact>)
-            .ExceptBy((shown?.Plan.Impacts ?? []).Select(Key), Key).ToList();
+            .ExceptBy(shown.Plan.Impacts.Select(Key), Key).ToList();
         foreach (var message in PlanView.Messages(impacts))
             Terminal.Note("warning: " + message);
 

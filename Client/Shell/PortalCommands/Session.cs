@@ -35,8 +35,6 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
     /// <value>What a suggested command needs at its end to reach the cluster that this command line has named.</value>
     public string ClusterSuffix => Flags.ClusterOf(parsed) is { } name ? $" -c {name}" : "";
 
-    public bool ShowsAllWarnings => parsed.GetValue(Flags.AllWarnings);
-
     /// <param name="cluster">The portal's description of the cluster.</param>
     public static FileBases BasesOf(PortalAnswer cluster) => new(Login.FilePath + ".revisions", $"{cluster.Json["id"]}");
 

@@ -7,26 +7,20 @@ using ClusterPortal.Shared.CutOver;
 
 namespace ClusterPortal.Client.Shell.PortalCommands;
 
-/// <summary>Starts a take-over or its preflight. A take-over cannot be cancelled, so a person sees its warnings first.</summary>
+/// <summary>A take-over cannot be cancelled, so a person sees the warnings of its preflight first.</summary>
 internal static class TakeOverStart
 {
-    public static bool Handles(string kind) => kind is OperationKind.TakeOver or OperationKind.CheckTakeOver;
-
-    public static async Task<JsonNode?> StartAsync(Session session, string cluster, string kind, JsonObject body)
+    public static async Task WarnAsync(Session session, string cluster, JsonObject body)
     {
-        var allow = session.Args.GetValue(Flags.Allow);
-        if (kind == OperationKind.TakeOver && session.Approval.Asks
-            && !session.Args.GetValue(Flags.NoWait) && session.Args.GetValue(Flags.Timeout) is null)
-        {
-            var check = await session.Portal.PostAsync($"{cluster}/actions/{OperationKind.CheckTakeOver}", body);
-            var warnings = CliJson.Read<ClusterOperation>(await Operations.WaitAsync(session, cluster, check)).Findings
-                .Where(finding => finding.StartsWith(TakeOverTerms.WarningPrefix, StringComparison.Ordinal)).ToList();
-            session.Continues = null;
-            warnings.ForEach(Terminal.Note);
-            if (warnings.Count > 0)
-                await session.Approval.AskAsync();
-        }
-
-        return await session.Portal.PostAsync($"{cluster}/actions/{kind}{PortalRequest.Query(("allow", allow))}", body);
+        if (!session.Approval.Asks || session.Args.GetValue(Flags.NoWait) || session.Args.GetValue(Flags.Timeout) is not null)
+            return;
+        var check = await session.Portal.PostAsync($"{cluster}/actions/{OperationKind.CheckTakeOver}", body);
+        var ended = await new OperationFollower(session.Args, Operations.Followed(session, cluster, check), session.Cancel).WaitAsync();
+        var warnings = CliJson.Read<ClusterOperation>(ended).Findings
+            .Where(finding => finding.StartsWith(TakeOverTerms.WarningPrefix, StringComparison.Ordinal)).ToList();
+        session.Continues = null;
+        warnings.ForEach(Terminal.Note);
+        if (warnings.Count > 0)
+            await session.Approval.AskAsync();
     }
 }

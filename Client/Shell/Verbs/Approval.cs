@@ -12,7 +12,7 @@ namespace ClusterPortal.Client.Shell.Verbs;
 /// <param name="allow">An <see cref="Allowance"/>; null: the user has given none.</param>
 internal sealed class Approval(string? allow, bool yes, CancellationToken cancel)
 {
-    /// <summary>A person has confirmed. The later steps of the same action do not ask again.</summary>
+    /// <summary>A person has confirmed, and is not asked again for the same plan.</summary>
     private bool _isConfirmed;
 
     public bool IsStrict => Allowance.IsLimit(allow);
@@ -50,39 +50,35 @@ internal sealed class Approval(string? allow, bool yes, CancellationToken cancel
             Terminal.Note(i == 0 ? "warning: " + line : line);
     }
 
+    /// <summary>A consented stop is never undone: after a false alarm, the undo would start what must stay off.</summary>
+    public bool MayUndo(TopologyPlan plan) => !AllowsAll && Allowance.NeededFor(plan.Impacts) != Allowance.Stop;
+
     /// <summary>Prints the objections and impacts, and returns if the command may go on.</summary>
-    public Task ObtainAsync(ShownPlan forecast)
+    public async Task ObtainAsync(ShownPlan forecast)
     {
         if (!Asks)
             Require(forecast); // a refusal lists its reasons itself
         PrintObjections(forecast);
         PrintImpacts(forecast);
-        return ProceedAsync(forecast);
-    }
-
-    /// <summary>Returns if the command may go on. The plan has been printed.</summary>
-    public async Task ProceedAsync(ShownPlan forecast)
-    {
-        if (!Asks)
-        {
-            Require(forecast);
-            return;
-        }
-
         Enforce(forecast);
         if (IsReview || Unconsented(forecast).Length > 0)
             await AskAsync();
     }
 
-    /// <summary>For a plan that is only shown. With --allow, and for out-of-service, it fails as a script's real command would.</summary>
+    /// <summary>
+    /// For a plan that is only shown. It fails if no consent could make the real command succeed. With --allow, and for out-of-service,
+    /// it fails as a script's real command would.
+    /// </summary>
     public void Check(ShownPlan forecast)
     {
-        if (allow is not null && forecast.Plan.Refusal is { } refusal)
+        if (forecast.Plan.Refusal is { } refusal)
             throw new CliException(ExitCode.Conflict, refusal);
         if (TakesNodeOut)
             Require(forecast);
         else
             Enforce(forecast);
+        if (forecast is { Objections.Count: > 0, ErasesChanges: false })
+            throw Refusal("The action would fail now.", [.. forecast.Objections]);
     }
 
     /// <summary>Returns unless <c>--allow</c> forbids the plan, or an obstacle would stop it halfway.</summary>
@@ -108,10 +104,8 @@ internal sealed class Approval(string? allow, bool yes, CancellationToken cancel
             throw new CliException(ExitCode.Failed, "Cancelled. Nothing was changed.");
     }
 
-    private static CliException Refusal(string message, string[] reasons) => new(ExitCode.Conflict, message) { Details = reasons };
-
     /// <summary>Returns if a script may go on.</summary>
-    private void Require(ShownPlan forecast)
+    public void Require(ShownPlan forecast)
     {
         Enforce(forecast);
         if (Unconsented(forecast) is not [_, ..] reasons)
@@ -119,6 +113,8 @@ internal sealed class Approval(string? allow, bool yes, CancellationToken cancel
         var harm = forecast.ErasesChanges ? "the file is outdated" : "this could cause an outage";
         throw Refusal($"Nothing was changed, because {harm}. To accept that, give --allow stop.", reasons);
     }
+
+    private static CliException Refusal(string message, string[] reasons) => new(ExitCode.Conflict, message) { Details = reasons };
 
     private string[] Unconsented(ShownPlan forecast)
     {

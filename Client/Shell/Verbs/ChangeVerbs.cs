@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 
 namespace ClusterPortal.Client.Shell.Verbs;
 
@@ -39,6 +38,7 @@ internal static class ChangeVerbs
     public static string SkipNote(long target) => $"Note: This restores revision {target}, because the next one did harm and was undone.";
 
     /// <param name="result">created, changed or unchanged.</param>
-    public static JsonObject Result(string cluster, string result, JsonNode? revision) =>
-        new() { ["cluster"] = cluster, ["result"] = result, ["revision"] = revision };
+    public static string ResultLine(string cluster, string result, long revision) => $"Cluster {cluster} {result}: revision {revision}.";
+
+    public static bool IsDryRun(ParseResult args) => args.CommandResult.Command.Name == "plan" || args.GetValue(Flags.DryRun);
 }

@@ -24,7 +24,8 @@ internal static class DrillVerb
         Flags.Number("--seconds", "seconds", 300, $"How long each step lasts. Default: the preset's time, or {UsualSeconds}.");
 
     public static Command Build() =>
-        new(OperationKind.Drill, "Drop real heartbeats for a limited time. A portal compares the outcome with its prediction.")
+        new(OperationKind.Drill, "Drop real heartbeats for a limited time, and wait until they are back. "
+            + "A portal compares the outcome with its prediction.")
         {
             PresetOrSeconds, Nodes, PreviewVerb.CutOption, PreviewVerb.OneWayOption, Seconds, Flags.Reason, Flags.NoWait, Flags.Timeout,
         };

@@ -31,8 +31,8 @@ internal sealed record EditVerb(Command Command, Func<ParseResult, IEditTarget, 
                 VipVerbs.Remove(), new CheckVerbs().Remove(), ServiceVerbs.Remove(), ServerVerbs.Remove(), NodeVerbs.Remove(),
                 WebhookVerbs.Remove(), HookVerbs.Remove()),
             connect(Edit()),
-            connect(Switch("start", "Start a group that was stopped.", stops: false)),
-            connect(Switch("stop", "Stop a group on all nodes, until it is started again.", stops: true)),
+            connect(Switch("start", "Start a group that was stopped, and wait until it runs.", stops: false)),
+            connect(Switch("stop", "Stop a group on all nodes, and wait until it has stopped. It stays so until start.", stops: true)),
         ];
 
         Command Parts(string verb, string description, params PartVerb[] parts)
@@ -94,6 +94,7 @@ internal sealed record EditVerb(Command Command, Func<ParseResult, IEditTarget, 
             {
                 edits.ApplyTo(draft.Document);
                 draft.NamedStop = stops ? new(ImpactKind.Group, name) : null;
+                draft.Goal = new(name, Runs: !stops);
             });
         });
     }

@@ -1,10 +1,15 @@
-using ClusterPortal.Client.Shell.Edits;
-
 namespace ClusterPortal.Client.Shell.Verbs;
 
 /// <summary>Carries out one run of a shared command: through a portal, or through the agent of this node.</summary>
-internal interface IBackEnd : IEditTarget
+internal interface IBackEnd
 {
+    IChangeBackEnd Changes { get; }
+
+    IActionBackEnd Actions { get; }
+
+    /// <value>A signal has ended the command.</value>
+    CancellationToken Cancel { get; }
+
     /// <returns>The exit code.</returns>
     Task<int> StatusAsync();
 
@@ -23,16 +28,5 @@ internal interface IBackEnd : IEditTarget
 
     Task ExportAsync();
 
-    Task PlanAsync();
-
-    Task ApplyAsync();
-
     Task HostSetupAsync();
-
-    Task RollbackAsync();
-
-    /// <returns>The exit code.</returns>
-    Task<int> ActAsync(ActionVerb verb);
-
-    Task DrillAsync();
 }

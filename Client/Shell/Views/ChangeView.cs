@@ -29,23 +29,22 @@ internal static class ChangeView
     };
 
     /// <summary>For a plan, which somebody reads before they answer.</summary>
-    public static IEnumerable<string> Summarised(IReadOnlyList<TopologyChange> changes, bool inWords)
+    public static IEnumerable<string> Summarised(IReadOnlyList<TopologyChange> changes)
     {
-        var lines = Summary.Of(changes, KindOf, some => some.SelectMany(change => Shortened(Lines([change], inWords))));
+        var lines = Summary.Of(changes, KindOf, some => some.SelectMany(change => Shortened(Lines([change]))));
         return Summary.IsNeeded(changes.Count) ? lines.Prepend($"{changes.Count} changes; --dry-run -o json lists all.") : lines;
     }
 
-    public static List<string> Lines(IReadOnlyList<TopologyChange> changes, bool inWords = false)
+    public static List<string> Lines(IReadOnlyList<TopologyChange> changes)
     {
         var (lines, budget) = (new List<string>(), MostShortened);
         foreach (var change in changes)
         {
             var sign = change.Change switch { "added" => '+', "removed" => '-', _ => '~' };
-            var heading = inWords ? $"{change.Change} {change.Pointer}" : $"{sign} {change.Pointer}:";
+            var heading = $"{sign} {change.Pointer}:";
             var text = sign switch { '+' => change.After, '-' => change.Before, _ => $"{change.Before} -> {change.After}" };
             var block = sign == '~' ? null : Block(change.Pointer, text, ref budget);
-            lines.AddRange(block is null && !inWords ? [$"{heading} {text}"]
-                : [heading, .. (block ?? [$"{text}"]).Select(l => "    " + l)]);
+            lines.AddRange(block is null ? [$"{heading} {text}"] : [heading, .. block.Select(l => "    " + l)]);
         }
 
         return lines;

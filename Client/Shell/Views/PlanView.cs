@@ -12,21 +12,18 @@ internal static class PlanView
     [
         .. Impacts(forecast).DefaultIfEmpty("Nothing stops, restarts or moves."),
         .. Messages(forecast.Plan.LatentImpacts),
-        .. forecast.Plan.Refusal is { } refusal ? ["The portal would refuse this now: " + refusal] : Array.Empty<string>(),
         .. forecast.Objections,
-        .. Details(forecast.Plan, withStanding, forecast.IsOnNode),
+        .. Details(forecast.Plan, withStanding),
     ];
 
-    public static IEnumerable<string> Impacts(ShownPlan forecast) =>
-        Messages(forecast.Plan.Impacts, withGroups: forecast.IsOnNode).Concat(forecast.Plan.Caveats);
+    public static IEnumerable<string> Impacts(ShownPlan forecast) => Messages(forecast.Plan.Impacts).Concat(forecast.Plan.Caveats);
 
-    public static IEnumerable<string> Messages(IReadOnlyList<Impact> impacts, bool withGroups = false) => impacts.Take(MostImpacts + 1)
-        .Select((impact, i) => i == MostImpacts ? $"{impacts.Count - i} more are affected; a plan in JSON lists all."
-            : withGroups ? $"{impact.Group ?? impact.Subject}: {impact.Message}" : impact.Message);
+    public static IEnumerable<string> Messages(IReadOnlyList<Impact> impacts) => impacts.Take(MostImpacts + 1)
+        .Select((impact, i) => i == MostImpacts ? $"{impacts.Count - i} more are affected; a plan in JSON lists all." : impact.Message);
 
-    public static IEnumerable<string> Details(TopologyPlan plan, bool withStanding, bool inWords = false) =>
+    public static IEnumerable<string> Details(TopologyPlan plan, bool withStanding) =>
     [
-        .. ChangeView.Summarised(plan.Changes, inWords),
+        .. ChangeView.Summarised(plan.Changes),
         .. Summary.Of([.. plan.Moves.Where(move => move.From is null)], move => $"starts on {move.To}", some => some.Select(Move)),
         .. Summary.Of(plan.Hurt, hurt => $"broken connections ({hurt.Why})", some => some.Select(hurt =>
             $"{hurt.Connections} connections of {hurt.Service} on {hurt.Node} "
@@ -40,15 +37,19 @@ internal static class PlanView
     ];
 
     /// <summary>The new warnings, and on request the standing ones.</summary>
-    public static IEnumerable<string> Warnings(TopologyPlan plan, bool withStanding, Func<ValidationProblem, string>? describe = null)
+    public static IEnumerable<string> Warnings(ShownPlan forecast, bool withStanding)
     {
-        describe ??= problem => $"{problem.Severity}: {(problem.Pointer.Length > 0 ? problem.Pointer + ": " : "")}{problem.Message}";
+        var plan = forecast.Plan;
+        Func<ValidationProblem, string> describe = forecast.File is { } file ? file.Describe : Describe;
         var standing = plan.Problems.Where(problem => withStanding && problem.Standing == true);
         var rest = standing.Select(problem => describe(problem) + " (standing)");
         var fresh = plan.Problems.Where(problem => problem.Standing != true).ToList();
         var shown = withStanding ? fresh.Select(describe) : Summary.Of(fresh, problem => problem.Code, some => some.Select(describe));
-        return shown.Concat(rest);
+        return forecast.Remarks.Concat(shown).Concat(rest);
     }
+
+    private static string Describe(ValidationProblem problem) =>
+        $"{problem.Severity}: {(problem.Pointer.Length > 0 ? problem.Pointer + ": " : "")}{problem.Message}";
 
     private static IReadOnlyList<ReadinessRisk> Risks(TopologyPlan plan) => plan.Readiness?.Risks ?? [];
 

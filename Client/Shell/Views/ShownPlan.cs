@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Views;
@@ -16,13 +17,20 @@ internal sealed record ShownPlan(JsonNode Json, TopologyPlan Plan)
     /// <value>What the command itself asks to stop, if anything.</value>
     public NamedStop? NamedStop { get; init; }
 
-    /// <value>On a node, an impact begins with its group, and a difference with a word.</value>
-    public bool IsOnNode { get; private init; }
+    /// <value>The document that the problems point into, if there is one.</value>
+    public TopologyFile? File { get; init; }
+
+    /// <value>Further lines for standard error, which only this back end can know.</value>
+    public IReadOnlyList<string> Remarks { get; init; } = [];
+
+    public bool IsUnknown { get; private init; }
+
+    /// <value>For an action that has no plan, and after a prediction that has failed.</value>
+    public static ShownPlan Unknown => Of(new TopologyPlan([], [])) with { IsUnknown = true };
 
     public static ShownPlan Of(JsonNode json) => new(json, json.Deserialize(ContractJson.Default.TopologyPlan)!);
 
-    public static ShownPlan OnNode(TopologyPlan plan) =>
-        new(JsonSerializer.SerializeToNode(plan, ContractJson.Default.TopologyPlan)!, plan) { IsOnNode = true };
+    public static ShownPlan Of(TopologyPlan plan) => new(JsonSerializer.SerializeToNode(plan, ContractJson.Default.TopologyPlan)!, plan);
 
     /// <summary>Turns the reasons why an action would have no effect into objections.</summary>
     public ShownPlan WithObstacles()

@@ -30,7 +30,7 @@ internal sealed class ServedParts
             : (ImpactKind.Vip, problem.Data.GetValueOrDefault("address", "")));
 
     /// <summary>An incomplete group runs without its last resources.</summary>
-    private static IEnumerable<(string, string)> Running(GroupView group) => PartsOf(group.Reports.SelectMany(on => on.Report switch
+    public static IEnumerable<(string, string)> Running(GroupView group) => PartsOf(group.Reports.SelectMany(on => on.Report switch
     {
         { RunsUpTo: { } last, DeferredEdit: null } => group.Enabled.Resources.Reverse().SkipWhile(resource => resource.Name != last)
             .ExceptBy(on.Report.MissingVips ?? [], resource => resource.Name, StringComparer.Ordinal),

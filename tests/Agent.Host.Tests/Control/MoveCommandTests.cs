@@ -21,10 +21,10 @@ public sealed class MoveCommandTests
         cluster.WaitForOwner(1);
 
         var moved = cluster.Command(3, "move web b");
-        Assert.Contains("web runs on b.", moved);
+        Assert.Contains("move web → b: done", moved);
         Assert.Contains("clusterportal release web", moved);
         Assert.Equal("2\n", File.ReadAllText(target));
-        Assert.Contains("web runs on a.", cluster.Command(2, "standby"));
+        Assert.Contains("standby b: done", cluster.Command(2, "standby"));
         Assert.Equal("1\n", File.ReadAllText(target));
 
         Assert.Contains("cannot move to b now: b is in standby", cluster.Command(1, "move web b", exitCode: 7));
@@ -49,7 +49,7 @@ public sealed class MoveCommandTests
 
         Assert.Contains("cannot reach node2: the routing daemon does not export", cluster.Command(1, "move vip node2", exitCode: 1));
         cluster.WaitForService(1);
-        Assert.Contains("vip runs on node3.", cluster.Command(1, "standby"));
+        Assert.Contains("standby node1: done", cluster.Command(1, "standby"));
         Assert.True(cluster.Serves(3));
     }
 }

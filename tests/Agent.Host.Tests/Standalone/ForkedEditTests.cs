@@ -82,7 +82,8 @@ public sealed class ForkedEditTests
         using var hosts = new AgentCluster(hosts: 3);
         var first = Init(hosts, nodes: 3) with { Failback = new Failback() };
         hosts.Network.Isolate(1);
-        Apply(hosts, 1, first with { Groups = [first.Groups[0] with { Disabled = true }] }, "--without b --without c --allow stop");
+        var stopped = first with { Groups = [first.Groups[0] with { Disabled = true }] };
+        Apply(hosts, 1, stopped, "--without b --without c --allow stop --no-wait");
         hosts.WaitForOwner(2);
         Apply(hosts, 2, first with { Description = "majority" }, "--without a");
 

@@ -18,7 +18,7 @@ public sealed class ImportedPairTests(ITestOutputHelper output) : IDisposable
         Assert.Contains("no answer from b", Agent(1, "take-over", exitCode: 1));
         Join(2);
         await File.WriteAllTextAsync(_pair.PathOf("edit.yaml"), Agent(2, "export") + "description: edited");
-        Assert.Contains("Revision 2 is on a, b", Agent(2, $"apply -f {_pair.PathOf("edit.yaml")}"));
+        Assert.Contains(" changed: revision 2.", Agent(2, $"apply -f {_pair.PathOf("edit.yaml")}"));
         Assert.Contains("web runs on a", Agent(2, "take-over --dry-run"));
         Assert.Equal(4, _pair.Keepaliveds(1).Length + _pair.Keepaliveds(2).Length);
         Assert.Empty(_pair.Run(1, "nft list ruleset") + _pair.Run(2, "nft list ruleset"));
@@ -49,7 +49,7 @@ public sealed class ImportedPairTests(ITestOutputHelper output) : IDisposable
         _pair.Until(() => !_pair.Report(2).Membership.Standby, "b stays in standby");
         AssertTakenOver();
         traffic.AssertNothingLost();
-        Assert.Contains("web runs on b", Agent(1, "standby"));
+        Assert.Matches("(?s)moves from a to b.*standby a: done", Agent(1, "standby"));
     }
 
     [RootFact]

@@ -26,7 +26,7 @@ public sealed class MemberReplacementTests
         hosts.WaitForStatus(1, "not-in-topology");
         Assert.Contains("a has been removed", hosts.Command(1, "rollback", exitCode: 1));
         Join(3, secretOf: 2);
-        Assert.Contains("vip runs on c", hosts.Command(2, "move vip c"));
+        Assert.Contains("move vip → c: done", hosts.Command(2, "move vip c"));
 
         void Join(int host, int secretOf)
         {

@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Contracts;
+
 namespace ClusterPortal.Agent.Host.Tests.Standalone;
 
 /// <summary>A pair without a portal whose directors are also its real servers, patched with the agent's commands.</summary>
@@ -49,6 +51,20 @@ public sealed class OutOfServiceTests : IDisposable
     }
 
     [RootFact]
+    [Trait("Suite", "extended")]
+    public void The_agent_takes_the_later_steps_of_an_out_of_service_whose_command_is_killed()
+    {
+        FormDirectors();
+        var output = Pair.PathOf("output");
+
+        Pair.Run(1, $"{string.Join(' ', AgentProgram.Command)} out-of-service --state-dir {Pair.StateOf(1)} >{output} 2>&1 </dev/null & "
+            + $"timeout 100 sh -c 'until grep -qs undoes {output}; do sleep 0.02; done'; kill -KILL $! || true");
+
+        Pair.Until(() => Pair.Report(2).Groups[0].State == GroupState.Started, "the VIP stays on the drained node");
+        Assert.Matches("a +out-of-service", Pair.Command(1, "get nodes"));
+    }
+
+    [RootFact]
     public void Neither_a_written_file_nor_an_export_ends_the_work_unless_it_says_so()
     {
         FormDirectors();
@@ -59,7 +75,7 @@ public sealed class OutOfServiceTests : IDisposable
         Pair.Command(1, "drain admin 10.88.0.3:81 --no-wait");
         var busy = Topology();
 
-        Assert.Contains("Unchanged: ", Run("apply --allow none", exported));
+        Assert.Contains(" unchanged: ", Run("apply --allow none", exported));
         Assert.Contains("b stays out of service", Run("plan --check", written));
         Run("apply --allow none", written + "description: edited");
         Run("apply --allow none", exported);

@@ -54,6 +54,20 @@ public sealed class ReturnedServiceTests : IDisposable
     }
 
     [RootFact]
+    public void A_failed_move_returns_when_its_pin_is_gone()
+    {
+        Pair.Form();
+        var running = Pair.PathOf("running-$(hostname)");
+        var file = WithProgram($"test $(hostname) = a && touch {running}", $"rm -f {running}", $"test -e {running}", "takeover: timeout");
+        Pair.Command(1, $"apply --allow interruption -f {file}");
+
+        Assert.Contains("failed to start on b", Pair.Command(2, "move vip b", exitCode: 1));
+
+        Assert.All(Pair.Report(1).Placement.Concat(Pair.Report(2).Placement), plan => Assert.Null(plan.PinnedTo));
+        Assert.Contains("vip cannot move to b now", Pair.Command(2, "move vip b --dry-run", exitCode: 7));
+    }
+
+    [RootFact]
     public void A_broken_start_is_undone_although_the_third_node_is_lost()
     {
         FormThree();
@@ -108,7 +122,7 @@ public sealed class ReturnedServiceTests : IDisposable
 
         File.Delete(Pair.PathOf("up-b"));
         Pair.Until(() => Pair.Report(2).Conditions.Any(condition => condition.State == ConditionState.Failing), "the condition passes");
-        Assert.Contains("the condition up fails on b", Pair.Command(1, "in-service b --timeout 3", exitCode: null));
+        Assert.Contains("the condition up fails on b", Pair.Command(1, "in-service b --timeout 10", exitCode: null));
         Assert.Contains("vip cannot move to b now: the condition up fails on b.", Pair.Command(1, "move vip b", exitCode: 7));
         File.WriteAllText(Pair.PathOf("up-b"), "");
         Assert.Equal("in-service b: done", LastLine(1, "in-service b"));
@@ -164,7 +178,7 @@ public sealed class ReturnedServiceTests : IDisposable
     private void BreakStart(int host)
     {
         InBackground(host, $"apply --allow interruption -f {WithProgram($"{Gate}; false", "true", "false")}");
-        Pair.Until(() => Output.Contains("rollback undoes it"), "the change is not committed");
+        Pair.Until(() => Output.Contains(" changed: revision "), "the change is not committed");
     }
 
     /// <returns>The path of a topology in which a program starts before the VIP.</returns>

@@ -16,7 +16,7 @@ public sealed class RoutineChangeTests : IDisposable
             Pair.Command(1, "init --node a --vip 10.88.0.50 --peer b=10.88.0.2 --check tcp://127.0.0.1:8080 --allow none", exitCode: 7));
         Pair.Form();
 
-        Assert.Matches("(?s)On a, b, the condition check fails.*VIP 10.88.0.50 stops.*--allow stop",
+        Assert.Matches("(?s)On a, b, the condition check fails.*--allow stop.*VIP 10.88.0.50 stops",
             Apply(2, WithCondition("kind: tcp, port: 8080"), exitCode: 7));
         Assert.Contains("VIP 10.88.0.50 stops", Apply(1, WithCondition("kind: process, process: hapoxy"), exitCode: 7));
         var script = WithCondition($"kind: script, command: [sh, -c, 'touch {Pair.PathOf("ran")}; false']");
@@ -40,7 +40,7 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.Contains("Revision 3 has rolled the change back, and service has returned", Apply(2, broken, exitCode: 1));
         Assert.NotEqual(0, Pair.Session(requests: 1));
         Assert.DoesNotContain("app", Export(1).Split('\n', 2)[1]);
-        Assert.Matches("(?s)restores revision 1, because.*Unchanged: revision 3", Pair.Command(1, "rollback"));
+        Assert.Matches("(?s)restores revision 1, because.*unchanged: revision 3", Pair.Command(1, "rollback"));
     }
 
     [RootFact]
@@ -56,7 +56,7 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "standby", exitCode: 7));
         Assert.Equal(2, Pair.Session(requests: 1));
 
-        Assert.Contains("warning: vip: VIP 10.88.0.50 stops", Pair.Command(2, "standby --allow stop"));
+        Assert.Contains("warning: VIP 10.88.0.50 stops", Pair.Command(2, "standby --allow stop"));
         WaitForVerdict(1, "A VIP is down");
         foreach (var flags in (string[])["", "--json", "-o json", "-o yaml"])
             Assert.Contains(ProblemCode.GroupDown, Pair.Command(1, $"status --check {flags}", exitCode: 9));
@@ -175,7 +175,8 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.Equal(2, Pair.Command(2, "events --node a --kind group-started").Trim().Split('\n').Length);
         Pair.Command(1, "move vip b --allow interruption");
         Pair.WaitForServer(2);
-        Assert.Contains("no longer pinned", Pair.Command(1, "release vip"));
+        Assert.Contains("release vip: done", Pair.Command(1, "release vip"));
+        Assert.DoesNotContain("pinned", Pair.Command(1, "status"));
 
         File.WriteAllText(Pair.PathOf("now.yaml"), Export(1));
         Pair.Command(1, $"plan --check -f {Pair.PathOf("now.yaml")}");
@@ -218,7 +219,7 @@ public sealed class RoutineChangeTests : IDisposable
         var validate = $"{string.Join(' ', AgentProgram.Command)} validate -f";
         Assert.Contains("is valid", Pair.Run(1, $"{validate} {Pair.PathOf("edit.yaml")}"));
         Assert.EndsWith("exit 4", Pair.Run(1, $"{validate} {Pair.PathOf("secret")} 2>&1 || echo exit $?").TrimEnd());
-        Assert.Matches("(?s)b: 10.88.0.3:80 is up.*b: 10.88.0.99:80 is down", Pair.Command(1, "run-check web --node b", exitCode: 1));
+        Assert.Matches("(?s)10.88.0.3:80 is up.*10.88.0.99:80 is down", Pair.Command(1, "run-check web --node b", exitCode: 1));
         Assert.Contains("No node runs the director of web", Pair.Command(1, "connections web", exitCode: 7));
         Assert.Contains("must be an IP address", Pair.Command(1, "connections web --client me", exitCode: 4));
     }

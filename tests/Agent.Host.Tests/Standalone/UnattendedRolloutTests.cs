@@ -23,7 +23,7 @@ public sealed class UnattendedRolloutTests : IDisposable
         // The nodes try a new condition after the command has found all members, and before it commits.
         var stall = $"mkdir {Pair.PathOf("once")} && kill -STOP {Pair[2].Id}; true";
         CommitBrokenStart($"  conditions: [{{ name: stall, kind: script, nodes: [a], command: [sh, -c, '{stall}'] }}]\n");
-        Assert.Contains("Revision 3 is on a.", Output);
+        Pair.Until(() => Output.Contains("Revision 3 is on a."), "b has confirmed the commit");
         Tool.Signal(Pair[2], "CONT");
 
         LetStartFail();
@@ -60,7 +60,7 @@ public sealed class UnattendedRolloutTests : IDisposable
         Pair.Form();
         CommitBrokenStart(options: "--timeout 1");
 
-        Pair.Until(() => Output.Contains("The agent goes on watching"), "the command goes on waiting");
+        Pair.Until(() => Output.Contains("Only the wait has ended"), "the command goes on waiting");
         LetStartFail();
         AssertUndoneBy(revision: 3);
     }
@@ -75,7 +75,7 @@ public sealed class UnattendedRolloutTests : IDisposable
         Assert.DoesNotContain("pinned", Pair.Command(1, "status"));
         Assert.Contains($"Revision {revision - 1} was rolled back: ", Pair.Command(2, "events"));
         Assert.Contains($"warning: This restores revision {revision - 1}, which", Pair.Command(2, $"rollback {revision - 1} --dry-run"));
-        Assert.Contains($"Unchanged: revision {revision}", Pair.Command(2, "rollback"));
+        Assert.Contains($"unchanged: revision {revision}", Pair.Command(2, "rollback"));
     }
 
     /// <summary>Returns the process id of the command, which still waits.</summary>
@@ -89,7 +89,7 @@ public sealed class UnattendedRolloutTests : IDisposable
         // A shell starts its background jobs with SIGINT ignored.
         var id = Pair.Run(1, $"env --default-signal=INT {string.Join(' ', AgentProgram.Command)} apply -f {Pair.PathOf("edit.yaml")} "
             + $"{options} --state-dir {Pair.StateOf(1)} >{Pair.PathOf("output")} 2>&1 </dev/null & echo $!");
-        Pair.Until(() => Output.Contains("rollback undoes it"), "the change is not committed");
+        Pair.Until(() => Output.Contains(" changed: revision "), "the change is not committed");
         return int.Parse(id, CultureInfo.InvariantCulture);
     }
 }

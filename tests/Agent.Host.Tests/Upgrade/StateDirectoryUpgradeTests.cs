@@ -272,7 +272,8 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
             cluster.WaitForStatus(3, "a position=42");
             Assert.Contains("edited", cluster.Command(3, "export"));
             // On a busy machine, a new agent answers the first question too late.
-            cluster.Until(() => cluster.Command(2, "rollback 1 --allow stop", exitCode: null).Contains("is on a, b"), "rollback fails");
+            cluster.Until(
+                () => cluster.Command(2, "rollback 1 --allow stop", exitCode: null).Contains(" changed: revision "), "rollback fails");
             Assert.DoesNotContain("edited", cluster.Command(2, "export"));
         }
     }

@@ -72,7 +72,7 @@ public sealed class AnnouncementTests(PortalFixture portal) : IAsyncLifetime
     {
         var fewer = _topology with { Nodes = [.. _topology.Nodes.Select(node => node.Name == "web2" ? node with { Votes = 0 } : node)] };
 
-        var applied = await _user.RunAsync(0, ["apply", "-f", _user.Write("c.json", CanonicalJson.Write(fewer)), "--timeout", "1"]);
+        var applied = await _user.RunAsync(8, ["apply", "-f", _user.Write("c.json", CanonicalJson.Write(fewer)), "--timeout", "8"]);
         Assert.Contains("This change cannot be staged: it changes the members or the quorum rule.", applied.Out, StringComparison.Ordinal);
         Assert.Contains("The nodes have not agreed on the new voters yet", applied.Errors, StringComparison.Ordinal);
     }

@@ -89,8 +89,8 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         await cluster.EndPortalAsync("KILL");
         await follow.PrintedAsync("Lost the connection");
         await watch.PrintedAsync("Cannot reach the portal");
-        await WithoutPortalTests.UntilAsync(cluster, 3, "is standby", "standby");
-        await WithoutPortalTests.UntilAsync(cluster, 3, "is online", "online");
+        await WithoutPortalTests.UntilAsync(cluster, 3, "standby c: done", "standby");
+        await WithoutPortalTests.UntilAsync(cluster, 3, "online c: done", "online");
         await cluster.StartPortalAsync();
         await follow.PrintedAsync("standby-cleared");
 

@@ -21,12 +21,12 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
         output.WriteLine(blocked.Out);
         await UntilAsync(cluster, C, "elsewhere   job blocked on b", "status");
         cluster.Job.Repair(B);
-        await UntilAsync(cluster, C, "Cleaning up job on b", "cleanup", "job");
+        await UntilAsync(cluster, C, "cleanup job (b): done", "cleanup", "job");
         await UntilAsync(cluster, C, "job started on a", "status");
         Assert.False(cluster.Job.Runs(B));
 
         await MoveToBAsync(cluster);
-        Assert.Equal(1, (await UntilAsync(cluster, C, "b is not off: c receives its heartbeats", "confirm-fenced", "b")).Code);
+        Assert.Equal(7, (await UntilAsync(cluster, C, "b is not off: c receives its heartbeats", "confirm-fenced", "b")).Code);
         cluster.KillAgent(B);
         output.WriteLine((await UntilAsync(cluster, C, "Command: clusterportal confirm-fenced b", "status")).Out);
         await ConfirmAsync(cluster);
@@ -74,7 +74,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
 
     private static async Task MoveToBAsync(RealCluster cluster)
     {
-        await UntilAsync(cluster, C, "Requested to move", "move", "job", "b");
+        await UntilAsync(cluster, C, "move job → b: ", "move", "job", "b");
         await UntilAsync(cluster, C, "job started on b", "status");
     }
 

@@ -43,14 +43,14 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         await using var cluster = new RealCluster();
         _hosts = cluster.Agents;
         var secret = StartPair();
-        Assert.Contains("Revision 3 is on a, b", Agent(3, $"join --witness --node c < {secret}"));
+        Assert.Contains(" changed: revision 3.", Agent(3, $"join --witness --node c < {secret}"));
         _hosts.Start(3);
         _hosts.WaitForStatus(3, "3 of 3 votes, 2 needed");
 
         var edit = Agent(2, "export").Replace("  resources:\n", "  conditions: [{ kind: tcp, name: web, port: 81 }]\n  resources:\n");
         await File.WriteAllTextAsync(_hosts.PathOf("edit.yaml"), edit);
         var printed = Agent(2, $"plan -o json -f {_hosts.PathOf("edit.yaml")}");
-        var onNode = JsonNode.Parse(printed[printed.IndexOf("\n{", StringComparison.Ordinal)..])!; // after its standard error
+        var onNode = JsonNode.Parse(printed[..(printed.IndexOf("\n}", StringComparison.Ordinal) + 2)])!; // before its standard error
 
         await cluster.StartEmptyPortalAsync();
         foreach (var host in _hosts.Network.Hosts)
@@ -83,13 +83,13 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         StartPair();
         var first = Agent(2, "export");
 
-        Assert.Contains("vip: VIP 10.88.0.50 restarts on a", Apply(2, first.Replace("Length: 24", "Length: 32"), "--dry-run"));
-        Assert.Matches("(?s)On a, b, .*eht0.* stops.*--allow stop",
+        Assert.Contains("VIP 10.88.0.50 restarts on a", Apply(2, first.Replace("Length: 24", "Length: 32"), "--dry-run"));
+        Assert.Matches("(?s)On a, b, .*eht0.*--allow stop.* stops",
             Apply(2, first.Replace("prefixLength: 24", "interface: eht0"), exitCode: 7));
         Assert.Contains("/colour", Apply(2, first + "colour: red", exitCode: 4));
         var results = await Task.WhenAll(hosts.Network.Hosts.Select(host =>
             Task.Run(() => Apply(host, $"{first}description: host {host}", exitCode: null))));
-        Assert.Single(results, result => result.Contains("Revision 3 ", StringComparison.Ordinal));
+        Assert.Single(results, result => result.Contains(" changed: revision 3.", StringComparison.Ordinal));
         Assert.Equal(Agent(1, "export"), Agent(2, "export"));
         Agent(2, "rollback 2");
         Assert.Equal(first, Agent(1, "export"));

@@ -129,19 +129,14 @@ internal sealed class FileChange(StateDirectory state, ClusterFiles files, TextW
     private async Task<string?> ApplyAsync(
         FileRecord record, JoinSecret held, ClusterTopology meant, TopologyFile file, CancellationToken cancel)
     {
-        var rollout = new RolloutFollower(state, seconds: null, isStrict: true, time);
-        var change = new MemberChange(held, _members, output)
+        var change = new MemberChange(held, _members, meant, file)
         {
-            Approval = new(allow: null, yes: true, cancel),
             // Before its nodes have first met, a cluster waits for none of them.
             Without = FirstRevision.IsConfirmed(held.Revision) ? [] : [.. held.Topology.Nodes.Select(node => node.Name)],
-            Source = file,
-            Rollout = rollout,
         };
         try
         {
-            var (_, revision) = await change.ApplyAsync(meant, cancel);
-            NoteInForce(record, revision);
+            NoteInForce(record, await change.ApplyAsync(allow: null, new(state, time), output, cancel));
             return null;
         }
         catch (CliException e) when (e.Code == ExitCode.Failed)

@@ -2,68 +2,68 @@ using System.Text.Json;
 using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State.Control;
-using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Cli.Standalone;
 
-/// <summary>Has the local agent follow an action, and prints what it finds.</summary>
-internal sealed class ActionFollower(string state, TimeProvider time)
+/// <summary>Starts an action in the local agent, and reads its progress. If the agent does not host it, this process does.</summary>
+internal sealed class ActionFollower(string state, string node, HostedAction action, TimeProvider time)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>An agent that is silent for longer has lost the action.</summary>
+    /// <summary>An agent that is silent for longer has lost the action, as in a restart.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(10);
 
     private readonly ControlRequest _request = new(ActionDriver.Verb, Target: Guid.NewGuid().ToString());
+    private ActionProgress _progress = ActionProgress.Initial;
+    private ActionWatch? _here;
+    private long _heardAt;
 
-    /// <returns>False: the agent does not follow it, because it has version 0.7.0 or too many actions.</returns>
-    public bool TryStart(OperationRequest request, ClusterStatus before, IReadOnlyList<string> guarded)
+    public string Continuation => _here is null
+        ? "The agent goes on with it. See status."
+        : "What it has changed so far stays in force. See status.";
+
+    /// <summary>Returns when the action has begun or failed. An agent does not take it if it has 0.7.0, or too many actions.</summary>
+    /// <param name="waits">The command will follow it to its end.</param>
+    public async Task<ActionProgress> StartAsync(bool waits)
     {
-        var status = JsonSerializer.Serialize(before, ContractJson.Default.ClusterStatus);
-        var action = new HostedAction(request.Kind, request.Node, request.Group, request.Target, status, guarded);
-        return TryAsk(_request with { Command = JsonSerializer.Serialize(action, ActionJson.Default.HostedAction) }) is not null;
+        var json = JsonSerializer.Serialize(action, ActionJson.Default.HostedAction);
+        if (!ActionDriver.Hosts(action.Request) || !TryAsk(_request with { Command = json }))
+            HostHere(action with { IsAtOnce = !waits });
+        while (Read() is { HasBegun: false, IsOver: false })
+            await Task.Delay(Pause, time);
+
+        // Whatever has happened since is the business of the wait.
+        return _progress.HasBegun ? new(OperationState.Running, _progress.Findings) { HasBegun = true } : _progress;
     }
 
-    /// <param name="seconds">The user's limit for the wait, if any.</param>
-    /// <returns>False: the agent has lost the action, as in a restart.</returns>
-    /// <exception cref="AgentException">The action has failed, or the user's time is over.</exception>
-    public async Task<bool> FollowAsync(int? seconds, CancellationToken cancel)
+    public ActionProgress Read()
     {
-        var began = time.GetTimestamp();
-        var heardAt = began;
-        var shown = 0;
-        while (time.GetElapsedTime(heardAt) < LongestSilence)
-        {
-            if (TryAsk(_request) is { } progress)
-            {
-                heardAt = time.GetTimestamp();
-                foreach (var note in progress.Notes.Skip(shown))
-                    Terminal.Note(note);
-                shown = progress.Notes.Count;
-                if (progress.Error is { } error)
-                    throw new AgentException(error);
-                if (progress.IsOver)
-                    return true;
-            }
-
-            if (time.GetElapsedTime(began).TotalSeconds >= seconds)
-                throw new AgentException($"The action has not ended after {seconds} s. The request stays in force.", ExitCodes.TimedOut);
-            await Task.Delay(Pause, time, cancel);
-        }
-
-        return false;
+        if (_here is not null)
+            _progress = _here.Progress;
+        else if (!TryAsk(_request) && time.GetElapsedTime(_heardAt) > LongestSilence)
+            HostHere(action);
+        return _progress;
     }
 
-    private ActionProgress? TryAsk(ControlRequest request)
+    private void HostHere(HostedAction hosted)
+    {
+        _here = new ActionWatch(state, node, hosted, time, CancellationToken.None);
+        _here.Start(_progress, NullLogger.Instance);
+    }
+
+    private bool TryAsk(ControlRequest request)
     {
         try
         {
-            return JsonSerializer.Deserialize(ControlClient.Ask(state, request).Text!, ActionJson.Default.ActionProgress);
+            _progress = JsonSerializer.Deserialize(ControlClient.Ask(state, request).Text!, ActionJson.Default.ActionProgress)!;
+            _heardAt = time.GetTimestamp();
+            return true;
         }
         catch (AgentException)
         {
-            return null;
+            return false;
         }
     }
 }

@@ -89,12 +89,8 @@ internal static class Joining
     /// <param name="without">A node that need not answer.</param>
     private static JoinSecret Commit(JoinSecret secret, Members members, ClusterTopology draft, TextWriter output, string? without = null)
     {
-        var change = new MemberChange(secret, members, output)
-        {
-            Approval = new(Allowance.None, yes: true, CancellationToken.None),
-            Without = without is null ? [] : [without],
-        };
-        var (_, revision) = change.ApplyAsync(draft, CancellationToken.None).GetAwaiter().GetResult();
+        var change = new MemberChange(secret, members, draft, source: null) { Without = without is null ? [] : [without] };
+        var revision = change.ApplyAsync(Allowance.None, watch: null, output, CancellationToken.None).GetAwaiter().GetResult();
         return secret.With(revision);
     }
 

@@ -35,6 +35,16 @@ internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelo
         _ => throw new AgentException($"{state.Path} lacks a key or the revision. Use another member, or run join --replace here."),
     };
 
+    /// <summary>The same for a command that makes a revision, which a removed node cannot.</summary>
+    public static JoinSecret OfMember(StateDirectory state)
+    {
+        var held = Of(state);
+        var self = state.ReadIdentity()!.Node;
+        return held.Topology.Nodes.Any(node => node.Name == self)
+            ? held
+            : throw new AgentException($"{self} has been removed from the cluster. Run this on {held.Topology.Nodes[0].Name}.");
+    }
+
     public static JoinSecret Parse(string text)
     {
         var (key, ring, held) = JoinSecretText.Parse(text);

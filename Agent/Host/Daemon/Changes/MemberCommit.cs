@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Daemon.Changes;
@@ -37,8 +38,20 @@ internal sealed class MemberCommit
     public bool HasQuorum => _edit.HasQuorum;
 
     /// <value>False: even the same topology needs a new revision, which ends a fork.</value>
-    public bool IsSettled =>
+    private bool IsSettled =>
         _agree && !Reports.SelectMany(r => r.Warnings).Any(w => NodeWarning.CodeOf(w) == NodeWarning.RevisionReplaced);
+
+    public bool IsNeededFor(ClusterTopology draft) => !IsSettled || CanonicalJson.Write(draft) != CanonicalJson.Write(_held.Topology);
+
+    /// <summary>The cluster as the members have just reported it. At least one must have answered.</summary>
+    public ClusterStatus Status() => _members.WithEvents(MemberStatus.Of(Secrets.Hide(_held.Topology), Reports).WithoutWatch());
+
+    /// <summary>Returns unless the draft has an <see cref="Obstacle"/>.</summary>
+    public void RequireWay(ClusterTopology draft, IReadOnlyList<string>? without)
+    {
+        if (Obstacle(draft, without) is { } obstacle)
+            throw new AgentException("Nothing was changed. " + obstacle, ExitCodes.Conflict);
+    }
 
     /// <summary>Why the draft cannot reach the members now; null: it can.</summary>
     /// <param name="without">The members that need not answer; null: all.</param>

@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Client.Shell.Verbs;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Daemon.Changes;
 
@@ -10,9 +9,9 @@ internal static class RolloutWords
     public static bool HasLostService(RolloutProgress progress) =>
         !progress.IsUndecided && progress.Phase is not (RolloutPhase.Confirmed or RolloutPhase.Unconfirmed or RolloutPhase.Kept);
 
-    public static string Loss(long revision, RolloutProgress progress) => Confirmation.Line(ServiceResult.Lost) + progress.Phase switch
+    public static string Loss(long revision, RolloutProgress progress) => Confirmation.Loss + progress.Phase switch
     {
-        RolloutPhase.Irreversible => " A rollback or a change of the members is not rolled back.",
+        RolloutPhase.Irreversible => " A rollback, a change of the members or a consented stop is not rolled back.",
         RolloutPhase.Undoing => $" Revision {revision} may not be rolled back yet. See status.",
         RolloutPhase.UndoFailed => $" Revision {revision} could not be rolled back.",
         RolloutPhase.Recovered => $" Revision {progress.Rollback} has rolled the change back, and service has returned.",

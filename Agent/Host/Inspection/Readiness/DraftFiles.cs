@@ -80,7 +80,7 @@ internal sealed class DraftFiles(DraftCheck draft, CancellationToken end)
     {
         null => (Sentence)$"there is no program {program}",
         var path when (File.GetUnixFileMode(path) & Executable) == UnixFileMode.None => (Sentence)$"{path} is not executable",
-        _ => null,
+        var path => ScriptHeader.Trouble(path),
     };
 
     private Sentence? OfDevice(string source) =>

@@ -83,7 +83,7 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
             ?? throw new AgentException($"{first.Name} has not answered, so revision {revision.Number} may or may not take effect. "
                 + "Look at status before you try again.");
         if (!decision.Ok)
-            throw new AgentException($"Nothing was changed. {first.Name} says: {decision.Error}");
+            throw new AgentException($"Nothing was changed. {first.Name} says: {decision.Error}", ExitCodes.Conflict);
         decided();
         return Pass(revision, [.. members.Skip(1).Select(member => member.Name)]);
     }

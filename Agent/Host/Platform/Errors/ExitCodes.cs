@@ -21,6 +21,6 @@ public static class ExitCodes
     /// <summary>check-config found errors.</summary>
     public const int ConfigErrors = 4;
 
-    /// <summary>The time of --timeout has passed.</summary>
-    public const int TimedOut = 8;
+    /// <summary>The cluster's state, or someone else's change, is in the way.</summary>
+    public const int Conflict = 7;
 }

@@ -8,6 +8,9 @@ namespace ClusterPortal.Agent.Host.Platform.Programs;
 /// <summary>Runs external programs, each within its time. A program that is late is ended with all that it started, whatever it ignores.</summary>
 public static class ProgramRun
 {
+    /// <summary>The exit code of setsid(1) and env(1) if a script's interpreter does not exist.</summary>
+    private const int NotFound = 127;
+
     /// <summary>Between SIGTERM and SIGKILL.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
@@ -44,6 +47,8 @@ public static class ProgramRun
             var trouble = ended ? null
                 : cancellation.IsCancellationRequested ? (Sentence)$"was killed before it finished"
                 : $"took longer than {longest.TotalMilliseconds:0} ms and was killed";
+            if (ended && process.ExitCode == NotFound)
+                trouble = ScriptHeader.Trouble(program);
             var lastWords = call.LeavesDaemon || !ended ? LastWordsOfDaemons : LastWords;
             var end = new ProgramEnd(ended ? process.ExitCode : null, output.Take(lastWords), errors.Take(lastWords), trouble)
             {

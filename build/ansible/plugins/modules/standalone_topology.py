@@ -2,6 +2,7 @@
 """Applies a topology through the clusterportal-agent command."""
 
 import os
+import re
 from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
@@ -45,10 +46,13 @@ EXAMPLES = """
 
 RETURN = """
 stdout:
-  description: The agent's warnings and plan.
+  description: The agent's plan and result.
   type: str
   returned: if the agent has run
 """
+
+# A dry run, a real one, and either with an agent of 0.7.0.
+UNCHANGED = re.compile(r"^(No changes|Cluster \S+ unchanged|Unchanged): ", re.MULTILINE)
 
 
 def arguments(module: AnsibleModule) -> List[str]:
@@ -78,12 +82,11 @@ def main() -> None:
     code, output, errors = module.run_command(command, data=module.params["content"], expand_user_and_vars=False)
     if code != 0:
         module.fail_json(msg=errors.strip(), rc=code, stdout=output)
-    lines = output.splitlines()
-    if any(line.startswith("Unchanged: ") for line in lines):
+    if UNCHANGED.search(output):
         module.exit_json(changed=False, stdout=output)
-    for line in lines:
-        if line.startswith("warning: "):
-            module.warn(line.partition(" ")[2])
+    for line in [*output.splitlines(), *errors.splitlines()]:
+        if "warning: " in line:
+            module.warn(line.partition("warning: ")[2])
     module.exit_json(changed=True, stdout=output, diff={"prepared": "A new cluster.\n" if module.params["create"] else output})
 
 
