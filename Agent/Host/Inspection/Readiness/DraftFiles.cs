@@ -67,7 +67,7 @@ internal sealed class DraftFiles(DraftCheck draft, CancellationToken end)
         var effect = first ? DraftEffect.Fails : DraftEffect.MayFail;
         if (resource is FilesystemResource disk && OfDevice(MountSource.Argument(disk.Device)) is { } device)
             yield return Finding(at + "/device", device, effect);
-        if (resource is VmResource { Config: var config } && !IsOnMount(config) && !File.Exists(config))
+        if (resource is VmResource { Config: ['/', ..] config } && !IsOnMount(config) && !File.Exists(config))
             yield return Finding(at + "/config", $"there is no file {config}", effect);
         if (support.Directory is ['/', ..] directory && !IsOnMount(directory) && !Path.Exists(directory))
         {
