@@ -30,6 +30,7 @@ internal sealed class ChangeWait(SavedChange saved, TopologyPlan plan, CommandWa
         if (before.IsObserved && named is not null)
             throw new CliException(ExitCode.Failed, $"{Observed} {Stays}");
         var verdict = await JudgeAsync();
+        saved.RememberFile(); // the revision stays, even if it misses its purpose
         if (!before.IsObserved)
             await UntilReachedAsync(new(before, plan, saved.Revision) { Named = named }, read);
 

@@ -3,7 +3,9 @@ using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Health.Conditions;
+using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Standalone;
@@ -22,6 +24,18 @@ public sealed class StandaloneTests
             Assert.Throws<AgentException>(() => JoinSecret.Parse(text[..at]));
             Assert.DoesNotContain(text[30..50], Assert.Throws<AgentException>(() => JoinSecret.Parse(text.Remove(at, 1))).Message);
         }
+    }
+
+    [Fact]
+    public void A_change_that_comes_second_is_a_conflict()
+    {
+        var held = JoinSecret.ForNew(new ClusterTopology { Name = "web" }).Revision;
+        var refusal = new RelayAnswer(new CommandResult(Ok: false, "another change came first."));
+        var members = new Members((nodes, _) => nodes.ToDictionary(node => node, _ => refusal, StringComparer.Ordinal));
+
+        var failure = Assert.Throws<AgentException>(() => members.Store(held, [new("a", held, Report: null!)], decided: () => { }));
+
+        Assert.Equal(ExitCodes.Conflict, failure.ExitCode);
     }
 
     [Fact]

@@ -24,7 +24,8 @@ internal sealed partial class ActionWatch(string state, string node, HostedActio
     private static readonly TimeSpan LongestAbsence = TimeSpan.FromSeconds(30);
 
     /// <summary>A drain may take hours, and each look costs every member a report.</summary>
-    private static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(10), SlowPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SlowPause = TimeSpan.FromSeconds(1);
 
     private readonly List<string> _silent = [];
     private readonly long _began = time.GetTimestamp();
