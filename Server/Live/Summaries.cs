@@ -18,6 +18,7 @@ public static class Summaries
         && (a.NodesTotal, a.NodesUp, a.AgentsConnected, a.AgentsOnRevision) == (b.NodesTotal, b.NodesUp, b.AgentsConnected, b.AgentsOnRevision)
         && a.Problems.Select(p => (p.Key, p.Severity, p.Message)).SequenceEqual(b.Problems.Select(p => (p.Key, p.Severity, p.Message)))
         && a.Addresses.SequenceEqual(b.Addresses)
+        && (a.IdleAddresses ?? []).SequenceEqual(b.IdleAddresses ?? [])
         && a.OpenAlerts.SequenceEqual(b.OpenAlerts)
         && ReferenceEquals(a.Readiness, b.Readiness)
         && ReferenceEquals(a.LastFailover, b.LastFailover)

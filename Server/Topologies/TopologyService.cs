@@ -203,9 +203,10 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<IReadOnlyList<TopologyChange>>(cluster);
         from ??= await store.NeighbourAsync(head.Id, to, later: false, cancellationToken) ?? to;
-        if (await store.FindAsync(head.Id, from.Value, cancellationToken) is not { } before
-            || await store.FindAsync(head.Id, to, cancellationToken) is not { } after)
-            return Answers.Not<IReadOnlyList<TopologyChange>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revisions {from} and {to}.");
+        if (await store.FindAsync(head.Id, to, cancellationToken) is not { } after)
+            return Answers.Not<IReadOnlyList<TopologyChange>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {to}.");
+        if (await store.FindAsync(head.Id, from.Value, cancellationToken) is not { } before)
+            return Answers.Not<IReadOnlyList<TopologyChange>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {from}.");
         return Answers.Ok(TopologyDiff.Compute(before.Topology, after.Topology, head.MarksSince(Math.Min(from.Value, to))));
     }
 

@@ -16,7 +16,8 @@ public sealed record ClusterStatus
     public required ClusterInfo Cluster { get; init; }
 
     /// <value>The node that has collected the reports; null: the portal.</value>
-    internal string? SeenFrom { get; init; }
+    [System.Text.Json.Serialization.JsonIgnore]
+    public string? SeenFrom { get; init; }
 
     /// <value>For the dashboard; null in a stored or transmitted snapshot.</value>
     [System.Text.Json.Serialization.JsonIgnore]
@@ -123,7 +124,7 @@ public sealed record NodeStatus
 /// <param name="NodesUp">How many of them are members of the running cluster.</param>
 /// <param name="AgentsConnected">How many agents are connected to the portal.</param>
 /// <param name="AgentsOnRevision">How many agents report the newest revision.</param>
-/// <param name="Addresses">Each VIP and the node that holds it.</param>
+/// <param name="Addresses">Each VIP that should be up, and the node that holds it.</param>
 /// <param name="NewestReport">When a node last reported; null: never.</param>
 /// <param name="LastFailover">The latest move of a group; null: none is known.</param>
 public sealed record ClusterSummary(
@@ -137,6 +138,9 @@ public sealed record ClusterSummary(
     DateTimeOffset? NewestReport,
     FailoverStory? LastFailover)
 {
+    /// <value>The other VIPs: those that are stopped or unmanaged. Null: there are none.</value>
+    public IReadOnlyList<AddressOwner>? IdleAddresses { get; init; }
+
     /// <value>The alerts whose problems last.</value>
     public IReadOnlyList<ClusterAlert> OpenAlerts { get; init; } = [];
 

@@ -21,6 +21,12 @@ public sealed record FailoverStory
     /// <value>Why it moved: <see cref="OrderCause"/>, lease-lost, quorum-lost, restart, shutdown, or watched for other software.</value>
     public required string Cause { get; init; }
 
+    /// <value>With the cause condition: the one that had failed on the former owner. Null: none is known.</value>
+    public string? Condition { get; init; }
+
+    /// <value>What that condition reported, such as "connection refused".</value>
+    public string? ConditionError { get; init; }
+
     /// <value>When the first event of the failover happened.</value>
     public required DateTimeOffset StartedAt { get; init; }
 
@@ -50,6 +56,16 @@ public sealed record FailoverStory
 
     /// <value>The plan's reasons when the group was placed.</value>
     public IReadOnlyList<CandidateReport> Candidates { get; init; } = [];
+
+    /// <summary>The failure of a condition on the former owner, if that is the cause.</summary>
+    /// <param name="earlier">The events before the group started again, oldest first.</param>
+    public ClusterEvent? ConditionFailureAmong(IEnumerable<ClusterEvent> earlier) => Cause != OrderCause.Condition ? null
+        : earlier.LastOrDefault(e => e.Kind == EventKind.ConditionFailed && e.Node == From
+            && e.Data.GetValueOrDefault("group", "").Split(',', StringSplitOptions.TrimEntries).Contains(Group, StringComparer.Ordinal));
+
+    /// <param name="failure">From <see cref="ConditionFailureAmong"/>.</param>
+    public FailoverStory WithCondition(ClusterEvent? failure) =>
+        this with { Condition = failure?.Data.GetValueOrDefault("condition"), ConditionError = failure?.Data.GetValueOrDefault("detail") };
 }
 
 /// <param name="Phase">The step of the failover: detect, agree, wait, stop, take-over, announce, first-answer.</param>

@@ -34,6 +34,15 @@ public static class ClusterJudge
     public static IReadOnlyList<AddressOwner> Owners(ClusterView view) =>
         [.. Addresses(view.Status.Topology).Select(a => new AddressOwner(a.Address, view.HoldersOf(a.Address).FirstOrDefault()))];
 
+    /// <summary>The VIPs that <see cref="Owners"/> leaves out.</summary>
+    public static IReadOnlyList<AddressOwner> IdleAddresses(ClusterView view)
+    {
+        var topology = view.Status.Topology;
+        var declared = topology.Groups.SelectMany(group => group.Resources.OfType<IpResource>()).Select(vip => vip.Address);
+        var idle = declared.Except(Addresses(topology).Select(wanted => wanted.Address), StringComparer.Ordinal);
+        return [.. idle.Select(address => new AddressOwner(address, view.HoldersOf(address).FirstOrDefault()))];
+    }
+
     /// <summary>The director that the group's own preferences put first; null when none may run it. Constraints are ignored.</summary>
     public static string? Preferred(ClusterTopology topology, Group group)
     {
@@ -64,6 +73,7 @@ public static class ClusterJudge
             status.Nodes.Max(n => n.ReportedAt),
             status.Failovers is [var newest, ..] ? newest : null)
         {
+            IdleAddresses = IdleAddresses(view) is [_, ..] idle ? idle : null,
             OpenAlerts = status.Alerts.Open,
             Readiness = status.Readiness,
             Problems = [.. view.Problems.Take(MostProblems)],

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace ClusterPortal.Shared.Status;
 
-/// <summary>The copies and attributes of coordinated clones, as both <c>status</c> commands print them.</summary>
+/// <summary>The copies and attributes of coordinated clones, as <c>status</c> prints them.</summary>
 public static class CopyWords
 {
     public static IEnumerable<string> Copies(ClusterView view) =>

@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Shared.Status;
 
-/// <summary>Why a group waits and what to do about it, as both command lines print it.</summary>
+/// <summary>Why a group waits and what to do about it, as <c>status</c> prints it.</summary>
 public static class PlacementWords
 {
     /// <summary>Null when the group waits for nothing.</summary>
@@ -70,8 +70,7 @@ public static class PlacementWords
         return Sentence.Text($"{plan.Group} will not fail over by itself if {nodes} fails: {why}");
     }
 
-    /// <param name="throughPortal">The reader has asked a portal, and not a node.</param>
-    public static string Remedy(PlacementReport plan, RemedyReport remedy, bool throughPortal)
+    public static string Remedy(PlacementReport plan, RemedyReport remedy)
     {
         var (node, program) = (remedy.Node ?? "", "clusterportal");
         var isRetried = plan.WaitingFor == WaitReasons.NoCandidate && plan.Candidates.Any(c => c.Reason == "failed");
@@ -81,7 +80,6 @@ public static class PlacementWords
             OperationKind.Cleanup when isRetried => PlacementRemedies.AwaitRetry(node),
             OperationKind.Cleanup => WithCommand(advice, program, remedy.Action, remedy.Group ?? plan.Group),
             OperationKind.ConfirmFenced => WithCommand(PlacementRemedies.ConfirmOff(node), program, remedy.Action, node),
-            OperationKind.Online when !throughPortal => $"{advice} Run on {node}: clusterportal-agent online",
             OperationKind.Online or OperationKind.EndMaintenance => WithCommand(advice, program, remedy.Action, node),
             _ => advice,
         });

@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Status;
 
-/// <summary>A problem as both command lines print it.</summary>
+/// <summary>A problem as <c>status</c> prints it.</summary>
 public static class ProblemWords
 {
     public static string Severity(ClusterProblem problem) => problem switch
@@ -27,8 +27,7 @@ public static class ProblemWords
     }
 
     /// <summary>The remedy, with the command for its action.</summary>
-    /// <param name="throughPortal">The reader has asked a portal, and not a node.</param>
-    public static string Remedy(ClusterProblem problem, bool throughPortal)
+    public static string Remedy(ClusterProblem problem)
     {
         const string program = "clusterportal";
         return problem.Remedy.Message + problem.Remedy.Action switch
@@ -36,7 +35,6 @@ public static class ProblemWords
             { Kind: OperationKind.Move, Target: null } action => $" Run: {program} release {action.Group}",
             { Kind: OperationKind.Cleanup or OperationKind.Move } action => $" Run: {program} {action.Kind} {action.Group}",
             { Kind: OperationKind.ConfirmFenced } action => $" Run: {program} {action.Kind} {action.Target}",
-            { Kind: OperationKind.Online } action when !throughPortal => $" Run on {action.Node}: {program} {action.Kind}",
             { Kind: OperationKind.Online or OperationKind.EndMaintenance } action => $" Run: {program} {action.Kind} {action.Node}",
             { Kind: OperationKind.InService } action => $" Run: {program} {action.Kind} {action.Node}",
             { Kind: OperationKind.Undrain } action => $" Run: {program} {action.Kind} {action.Service} {action.RealServer}",

@@ -111,12 +111,16 @@ public static partial class Yaml
         if (texts.TryGetValue(text, out var known))
             return known;
         var isPlain = Literal(text, ScalarStyle.Plain) is null
-            && !double.TryParse(text, CultureInfo.InvariantCulture, out _) && !TypedInYaml11().IsMatch(text);
+            && !double.TryParse(text, CultureInfo.InvariantCulture, out _) && !TypedInYaml11().IsMatch(text) && !text.Any(IsInvisible);
         return texts[text] = Untagged(text, isPlain ? ScalarStyle.Any : ScalarStyle.DoubleQuoted);
     }
 
     private static Scalar Untagged(string text, ScalarStyle style) =>
         new(AnchorName.Empty, TagName.Empty, text, style, isPlainImplicit: true, isQuotedImplicit: false);
+
+    /// <summary>The command line escapes these, and an escape keeps its meaning only between double quotes.</summary>
+    private static bool IsInvisible(char c) => c != '\n' && char.GetUnicodeCategory(c)
+        is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 
     /// <summary>PyYAML, and so Ansible, also has these booleans, numbers, dates and special keys.</summary>
     [GeneratedRegex(@"^(y|n|yes|no|on|off|=|<<|[-+]?(\.inf|\.nan|0[xob][0-9a-f_]+|[0-9][0-9_]*(:[0-5]?[0-9])*(\.[0-9_]*)?)"

@@ -37,7 +37,7 @@ clusterportal_standby() { agent "$1" standby --no-wait; }
 clusterportal_online() { agent "$1" online; }
 clusterportal_move() { agent "$1" move database "$1" --no-wait; }
 clusterportal_release() { agent "$1" move database --no-wait; }
-clusterportal_status() { agent "$1" status; }
+clusterportal_status() { agent "$1" status --details; }
 
 clusterportal_cleanup() {
   local group

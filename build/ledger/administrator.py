@@ -39,7 +39,7 @@ class Administrator:
         return result.stdout
 
     def status(self) -> str:
-        texts = (self.run(node, "clusterportal-agent status").stdout for node in NODES)
+        texts = (self.run(node, "clusterportal-agent status --details").stdout for node in NODES)
         return next((text for text in texts if "partition with quorum" in text), "")
 
     def primary(self) -> str | None:
@@ -94,7 +94,7 @@ class Administrator:
 
     def reads_remedy(self) -> bool:
         """Whether the status calls the situation critical, and says what to do. Without a quorum, any node may say so."""
-        status = self.status() or "".join(self.run(node, "clusterportal-agent status").stdout for node in NODES)
+        status = self.status() or "".join(self.run(node, "clusterportal-agent status --details").stdout for node in NODES)
         found = re.findall(r"^problem +(critical.*)\nremedy +(.*)", status, re.M)
         if not found and self.only_lacks_connections(status):
             found = re.findall(r"^problem +(warning: Resource db\S* .*too many clients.*)\nremedy +(.*)", status, re.M)

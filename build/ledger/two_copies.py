@@ -46,7 +46,7 @@ def lone_primary_leaves(admin: Administrator, primary: str, other: str) -> None:
 
 def held_standby_is_promoted_by_hand(admin: Administrator, _: str, other: str) -> None:
     with partition(admin, other):
-        admin.until("it holds its server", lambda: "held" in admin.run(other, "clusterportal status").stdout, 20)
+        admin.until("it holds its server", lambda: f"held on {other}" in admin.run(other, "clusterportal status").stdout, 20)
         with stray_promotion(admin, other):
             admin.until("the stray primary stops", lambda: other not in admin.servers.running, 15)
 

@@ -101,7 +101,7 @@ public sealed class WatchTests : IDisposable
 
     private bool IsOnlyOwnerInStatus(int guest) => _portal.Ask("status").Split('\n')
         .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-        .Any(row => row is [_, "started", var owner, Vip, ..] && owner == Node(guest));
+        .Any(row => row is ["owner", _, var owner] && owner == Node(guest));
 
     private void WaitForGaps(int count) => Until(
         () => _portal.Incidents().Where(one => one.EndedAt is not null).Sum(one => one.Gaps) == count, $"there are not {count} failovers");

@@ -106,7 +106,7 @@ public sealed class WatchdogTests : IDisposable
     }
 
     private void WaitForMember(int guest) => _lab.Until(
-        () => _lab.Try(guest, $"{Unit} status | grep 'ms left'") is not null, $"guest {guest} does not join");
+        () => _lab.Try(guest, $"{Unit} status --details | grep 'ms left'") is not null, $"guest {guest} does not join");
 
     private void WaitForWriter(int guest) => _lab.Until(() => Writes(guest), $"guest {guest} does not write");
 

@@ -9,7 +9,7 @@ internal static class AttributeCommand
 {
     public static Command Create()
     {
-        var name = new Argument<string>("name") { Description = "The attribute. status lists them." };
+        var name = new Argument<string>("name") { Description = "The attribute. status --details lists them." };
         var value = new Option<string?>("--set") { Description = "Its new value.", HelpName = "value" };
         var delete = new Option<bool>("--delete") { Description = "Delete it." };
         var node = new Option<string?>("--node") { Description = "The node that it belongs to. Default: the whole cluster." };

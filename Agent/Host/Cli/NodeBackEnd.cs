@@ -4,12 +4,10 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Client.Shell.Errors;
-using ClusterPortal.Client.Shell.HostSetup;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -17,13 +15,14 @@ namespace ClusterPortal.Agent.Host.Cli;
 internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBackEnd
 {
     private readonly string _state = parsed.GetRequiredValue(Flags.StateDirectory);
-    private readonly Printer _printer = new(parsed.GetRequiredValue(Flags.Output));
 
     public IChangeBackEnd Changes => new NodeChanges(parsed, time);
 
     public IActionBackEnd Actions => new NodeActions(parsed, time);
 
     public CancellationToken Cancel => CancellationToken.None;
+
+    public IClusterReader Reader => new NodeReader(_state, time);
 
     /// <value>Null: the node is in no cluster, or the user may not read that.</value>
     private AgentIdentity? Identity =>
@@ -47,36 +46,6 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
         if (parsed.GetValue(Flags.Reason) is { } reason && !parsed.GetValue(Flags.DryRun))
             Record(reason);
         return exitCode;
-    }
-
-    public Task<int> StatusAsync() => StatusCommand.RunAsync(parsed, time, CancellationToken.None);
-
-    public Task EventsAsync() => new EventsCommand(parsed, _printer).RunAsync(time);
-
-    public Task GetAsync(string list) => Done(() => QueryCommands.Get(list, parsed, _printer));
-
-    public Task<IEnumerable<ClusterVip>> VipsAsync() => Task.FromResult(QueryCommands.Vips(parsed));
-
-    public Task ConnectionsAsync() => Done(() => QueryCommands.PrintConnections(parsed, _printer));
-
-    public Task PreviewAsync() => Done(() => QueryCommands.Preview(parsed, _printer));
-
-    public Task ReportAsync() =>
-        Done(() => ReportVerb.Print(ReportCommand.Write(_state, parsed.GetValue(ReportVerb.File), time.GetUtcNow()), _printer));
-
-    public Task ExportAsync() => Done(() => HistoryCommands.Export(parsed));
-
-    public Task HostSetupAsync() => Done(() =>
-    {
-        var state = StateDirectory.Open(_state);
-        var held = state.ReadRevision() ?? throw AgentStart.NotEnrolled(state);
-        HostSetupVerb.Print(parsed, CanonicalJson.ReadStored(held.Document), Identity?.Node);
-    });
-
-    private static Task Done(Action command)
-    {
-        command();
-        return Task.CompletedTask;
     }
 
     /// <summary>Without a portal there is no audit log, so the reason becomes an event.</summary>

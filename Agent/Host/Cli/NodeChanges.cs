@@ -82,8 +82,8 @@ internal sealed class NodeChanges(ParseResult parsed, TimeProvider time) : IChan
     private static RevisionEnvelope LastHarmless(MemberHistory history) => history.LastHarmless()
         ?? throw new CliException(ExitCode.NotFound, "No member that answers has the previous revision. Name another, or use apply.");
 
-    private ClusterTopology Named(MemberHistory history, long number) => HistoryCommands.Find(_state, number) ?? history.Ancestor(number)
-        ?? throw new CliException(ExitCode.NotFound, HistoryCommands.Missing(_state, number).Message);
+    private ClusterTopology Named(MemberHistory history, long number) => StoredRevisions.Find(_state, number) ?? history.Ancestor(number)
+        ?? throw new CliException(ExitCode.NotFound, StoredRevisions.Missing(_state, number).Message);
 
     private MemberChange ChangeOf(JoinSecret held, ClusterTopology meant, TopologyFile? file = null) => new(held, Members, meant, file)
     {

@@ -237,8 +237,8 @@ internal static partial class RunCommand
         return control;
     }
 
-    private static string Describe(PortalAddress? portal, PortalLink? link) =>
-        portal is null ? "none" : StandIn.Here ? $"{portal.Text} (not connected during a restart)"
+    private static string? Describe(PortalAddress? portal, PortalLink? link) =>
+        portal is null ? null : StandIn.Here ? $"{portal.Text} (not connected during a restart)"
         : link?.Refusal is { } refusal ? $"{portal.Text} (refused: {refusal})"
         : $"{portal.Text} ({(link is null ? "the agent's key is missing: enrol again" : link.Connected ? "connected" : "not connected")})";
 

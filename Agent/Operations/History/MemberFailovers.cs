@@ -14,7 +14,7 @@ internal static class MemberFailovers
     private const long LongestStartUs = 600_000_000;
 
     /// <summary>Newest first.</summary>
-    /// <param name="events">Facts, and the orders that name the causes. Each node's are complete from its oldest event on.</param>
+    /// <param name="events">Facts, and the events that name the causes. Each node's are complete from its oldest event on.</param>
     public static List<FailoverStory> Of(IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
     {
         var record = new OutageRecord(events, topology);
@@ -24,7 +24,7 @@ internal static class MemberFailovers
                     where !declared.OnEveryMember
                     from outage in record.Of(declared)
                     where IsOneMove(declared, outage, orders) || !MayHideOwner(topology, declared, outage, oldest)
-                    select Tell(declared, outage, orders);
+                    select Tell(declared, outage, orders, events);
         return [.. moves.OfType<FailoverStory>().OrderByDescending(move => move.StartedAt).Take(Most)];
     }
 
@@ -45,13 +45,15 @@ internal static class MemberFailovers
     }
 
     /// <summary>Null if the outage has ended without a start, as when a condition recovers.</summary>
-    private static FailoverStory? Tell(Group group, RecordedOutage outage, List<ClusterEvent> orders)
+    private static FailoverStory? Tell(Group group, RecordedOutage outage, List<ClusterEvent> orders, IReadOnlyList<ClusterEvent> events)
     {
         var arrival = outage.Facts.LastOrDefault(fact => fact.IsArrival);
         if (arrival is null && !outage.Lasts)
             return null;
         var cause = OrderedCause(group, outage, arrival, orders) ?? CauseByFacts(outage);
-        return outage.AsFailover(group, outage.FirstOrder, arrival?.Key.Node, cause);
+        var story = outage.AsFailover(group, outage.FirstOrder, arrival?.Key.Node, cause);
+        var earlier = events.Where(e => arrival is null || e.Order <= arrival.Order).OrderBy(e => e.Order);
+        return story.WithCondition(story.ConditionFailureAmong(earlier));
     }
 
     /// <summary>Null if no coordinator that answers has named one, or the owner has stopped the group by itself.</summary>

@@ -15,33 +15,22 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
 {
     public IEnumerable<Command> All() =>
     [
-        WithExitCode(Status(), backEnd => backEnd.StatusAsync()),
+        WithExitCode(StatusVerb.Build(), (parsed, backEnd) => new StatusVerb(parsed, backEnd.Reader, backEnd.Cancel).RunAsync()),
         Get(),
-        Shared(Events(), backEnd => backEnd.EventsAsync()),
-        Shared(ConnectionsVerb.Build(), backEnd => backEnd.ConnectionsAsync()),
-        Shared(ReportVerb.Build(), backEnd => backEnd.ReportAsync()),
-        Shared(ExportVerb.Build(), backEnd => backEnd.ExportAsync()),
+        Reading(new(EventsVerb.Build(), EventsVerb.RunAsync)),
+        Reading(new(ConnectionsVerb.Build(), ConnectionsVerb.RunAsync)),
+        Reading(new(ReportVerb.Build(), ReportVerb.RunAsync)),
+        Reading(new(ExportVerb.Build(), ExportVerb.RunAsync)),
         Change(ChangeVerbs.Plan(), (_, flow) => flow.ApplyAsync()),
         Change(ChangeVerbs.Apply(), (_, flow) => flow.ApplyAsync()),
         Change(ChangeVerbs.Rollback(), (_, flow) => flow.RollbackAsync()),
         .. EditVerb.All(verb => Change(ChangeVerbs.WithOptions(verb.Command), verb.RunAsync)),
-        Shared(HostSetupVerb.Build(), backEnd => backEnd.HostSetupAsync()),
+        Reading(new(HostSetupVerb.Build(), (parsed, reader, _) => HostSetupVerb.RunAsync(parsed, reader))),
         .. ActionVerb.All.Select(verb => Act(verb.Build(), (flow, actions) => flow.RunAsync(actions, verb))),
-        Shared(PreviewVerb.Build(), backEnd => backEnd.PreviewAsync()),
+        Reading(new(PreviewVerb.Build(), PreviewVerb.RunAsync)),
         Act(DrillVerb.Build(), (flow, actions) => flow.DrillAsync(actions)),
         .. FileVerbs.All().Select(verb => WithoutCluster(verb.Command, verb.Run)),
     ];
-
-    private static Command Status() =>
-        new("status", "Show the cluster's health, where its groups run, and each problem with its remedy. A portal lists its clusters.")
-        {
-            Flags.ClusterArgument, Flags.Watch, Flags.CheckHealth, Flags.Nagios, Flags.Json,
-        };
-
-    private static Command Events() => new("events", "Show the latest events, oldest first.")
-    {
-        Flags.ClusterArgument, EventFlags.Follow, SinceFlag.Option, EventFlags.Limit, EventFlags.Node, EventFlags.Kind, EventFlags.Severity,
-    };
 
     private static Command WithoutCluster(Command command, Action<ParseResult, Printer> run)
     {
@@ -52,15 +41,15 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
     private Command Get()
     {
         var get = new Command("get", "List nodes, groups, VIPs, services, real servers, failovers, revisions and more.");
-        var lists = GetVerb.Lists().Select(list => Shared(list, backEnd => backEnd.GetAsync(list.Name)));
-        var vips = WithExitCode(VipsVerb.Build(), async (parsed, backEnd) =>
-        {
-            VipsVerb.Print(await backEnd.VipsAsync(), new(parsed.GetRequiredValue(Flags.Output)));
-            return (int)ExitCode.Ok;
-        });
-        Array.ForEach([.. lists, vips, .. GetCommand.OnlyOfPortal()], get.Add);
+        Array.ForEach([.. GetVerb.Lists().Select(Reading), .. GetCommand.OnlyOfPortal()], get.Add);
         return get;
     }
+
+    private Command Reading(ReadingVerb verb) => WithExitCode(verb.Command, async (parsed, backEnd) =>
+    {
+        await verb.RunAsync(parsed, backEnd.Reader, new(parsed.GetRequiredValue(Flags.Output)));
+        return (int)ExitCode.Ok;
+    });
 
     private Command Change(Command command, Func<ParseResult, ChangeFlow, Task> run) => WithExitCode(command, async (parsed, backEnd) =>
     {
@@ -73,14 +62,6 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
         await run(new(parsed, backEnd.Cancel), backEnd.Actions);
         return (int)ExitCode.Ok;
     });
-
-    private Command Shared(Command command, Func<IBackEnd, Task> run) => WithExitCode(command, async backEnd =>
-    {
-        await run(backEnd);
-        return (int)ExitCode.Ok;
-    });
-
-    private Command WithExitCode(Command command, Func<IBackEnd, Task<int>> run) => WithExitCode(command, (_, backEnd) => run(backEnd));
 
     private Command WithExitCode(Command command, Func<ParseResult, IBackEnd, Task<int>> run)
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterPortal.Client.Shell.Edits;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -26,10 +27,11 @@ internal static class HostSetupVerb
             Host, Firewall,
         };
 
-    /// <param name="ownNode">Null: this machine is no node of the cluster.</param>
-    public static void Print(ParseResult args, ClusterTopology topology, string? ownNode)
+    public static async Task RunAsync(ParseResult args, IClusterReader reader)
     {
-        var host = args.GetValue(Host) ?? ownNode ?? throw new CliException(ExitCode.Usage, $"Name the host. {Choices(topology)}");
+        var topology = new Draft(await reader.TopologyAsync()).Topology();
+        var host = args.GetValue(Host) ?? reader.OwnNodeIn(topology.Name)
+            ?? throw new CliException(ExitCode.Usage, $"Name the host. {Choices(topology)}");
         var firewall = args.GetValue(Firewall) ?? FirewallLines.OfThisMachine();
         if (firewall == FirewallLines.None && args.GetValue(Firewall) is null)
             Terminal.Note($"No firewall is enabled on this machine. If {host} has one, give --firewall firewalld, ufw or nftables.");
@@ -67,7 +69,7 @@ internal static class HostSetupVerb
         return machines switch
         {
             [var only] => new HostNeeds(topology, node: null, only.Has),
-            [] => throw new CliException(ExitCode.NotFound, $"There is no node or real server {host}. {Choices(topology)}"),
+            [] => throw new CliException(ExitCode.Invalid, $"There is no node or real server {host}. {Choices(topology)}"),
             _ => throw Draft.Mistake($"Give the address of {host}: {Draft.Listed(machines.Select(m => $"{m.Address}"))}."),
         };
     }

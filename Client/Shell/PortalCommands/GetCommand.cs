@@ -3,7 +3,6 @@ using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
-using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.PortalCommands;
 
@@ -24,50 +23,6 @@ internal static class GetCommand
             new("cluster", "node", "kind", "expires=expiresAt", "used-by=usedFor", "machines", "id")),
         Audit(),
     ];
-
-    public static async Task RunAsync(Session session, string list)
-    {
-        var (cluster, portal, printer) = (await session.ClusterAsync(), session.Portal, session.Printer);
-        switch (list)
-        {
-            case GetVerb.Topology:
-                var topology = await portal.GetAsync(cluster + "/topology");
-                printer.Print(topology, () => YamlText.Lines(topology));
-                break;
-            case GetVerb.Failovers:
-                var failovers = (await portal.GetAsync(cluster + "/status"))["failovers"]?.AsArray() ?? [];
-                printer.Print(failovers, () => FailoverView.Lines(failovers.Select(CliJson.Read<FailoverStory>)));
-                break;
-            case GetVerb.Readiness:
-                var readiness = await portal.GetAsync(cluster + "/readiness");
-                printer.Print(readiness, () => FailoverView.Lines(CliJson.Read<FailoverReadiness>(readiness)));
-                break;
-            case GetVerb.Revisions:
-                var limit = session.Args.GetValue(GetVerb.RevisionLimit) ?? GetVerb.UsualLimit;
-                var rows = await portal.GetAsync($"{cluster}/revisions{PortalRequest.Query(("limit", limit))}");
-                printer.Print(rows, () => new Listing("revision=number", "at", "by", "changes", "reason=why").Lines(rows.AsArray()));
-                break;
-            case GetVerb.Diff:
-                GetVerb.PrintDiff(await portal.GetAsync($"{cluster}/revisions/{session.Args.GetValue(GetVerb.Revision)}/diff"), printer);
-                break;
-            default:
-                var status = await portal.SendAsync(new(HttpMethod.Get, cluster + "/status"));
-                GetVerb.Named(list).Print(StatusCommand.ViewOf(session, status), printer);
-                break;
-        }
-    }
-
-    public static async Task<IEnumerable<ClusterVip>> VipsAsync(Session session)
-    {
-        if (session.NamedCluster is { } named)
-            await session.Portal.GetAsync(Session.PathOf(named)); // an unknown name is an error, and not an empty list
-        var summaries = await session.Portal.GetAsync("clusters");
-        return from summary in summaries.AsArray()
-               let cluster = $"{summary?["cluster"]?["name"]}"
-               where cluster == (session.NamedCluster ?? cluster)
-               from vip in summary?["addresses"]?.AsArray() ?? []
-               select new ClusterVip(cluster, $"{vip?["address"]}", (string?)vip?["node"]);
-    }
 
     private static Command Audit()
     {

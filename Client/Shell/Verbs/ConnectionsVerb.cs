@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using ClusterPortal.Client.Shell.Edits;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Verbs;
@@ -30,14 +33,11 @@ internal static class ConnectionsVerb
     public static Command Build() =>
         new(ConnectionList.Verb, "Show which client is on which real server.") { Service, Client, RealServer, State, Limit };
 
-    public static string ServiceOf(ParseResult args) => args.GetRequiredValue(Service);
-
-    public static ConnectionFilter FilterOf(ParseResult args) =>
-        new(args.GetValue(Client), args.GetValue(RealServer), args.GetValue(State), args.GetValue(Limit) ?? ConnectionFilter.UsualLimit);
-
     /// <summary>The note about a cut list goes to standard error, so that a pipe gets only the table and the user still sees it.</summary>
-    public static void Print(ConnectionList list, JsonNode document, Printer printer)
+    public static async Task RunAsync(ParseResult args, IClusterReader reader, Printer printer)
     {
+        var document = await ReadAsync(args, reader);
+        var list = CliJson.Read<ConnectionList>(document);
         printer.Print(document, () =>
             Table.Of(["PROTOCOL", "CLIENT", "VIRTUAL", "REAL-SERVER", "STATE", "EXPIRES"], list.Connections.Select(Row)));
         if (list.End is ConnectionListEnd.Limit)
@@ -46,6 +46,23 @@ internal static class ConnectionsVerb
         {
             Terminal.Note($"The list may be incomplete: the time limit ended the reading after {list.Examined} entries. "
                 + $"\"ipvsadm -Lnc\" on {string.Join(", ", list.Nodes)} reads them all.");
+        }
+    }
+
+    private static async Task<JsonNode> ReadAsync(ParseResult args, IClusterReader reader)
+    {
+        var (service, limit) = (args.GetRequiredValue(Service), args.GetValue(Limit) ?? ConnectionFilter.UsualLimit);
+        var filter = new ConnectionFilter(args.GetValue(Client), args.GetValue(RealServer), args.GetValue(State), limit);
+        try
+        {
+            return await reader.ConnectionsAsync(service, filter);
+        }
+        catch (CliException e) when (e.Code == ExitCode.NotFound)
+        {
+            var names = ((await reader.TopologyAsync())["virtualServices"]?.AsArray() ?? []).Select(one => $"{one?["name"]}").ToList();
+            if (names.Contains(service))
+                throw;
+            throw new CliException(ExitCode.Invalid, $"There is no service \"{service}\". The cluster has: {Draft.Listed(names)}.");
         }
     }
 

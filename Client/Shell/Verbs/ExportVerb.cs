@@ -3,23 +3,25 @@ using System.Text.Json.Nodes;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Verbs;
 
 /// <summary>The options and the output of <c>export</c>.</summary>
 internal static class ExportVerb
 {
-    public static readonly Option<int?> Revision =
+    private static readonly Option<int?> Revision =
         Flags.Number("--revision", "number", int.MaxValue, "Export this revision instead of the newest.");
 
-    public static readonly Option<bool> IsShort = new("--short")
+    private static readonly Option<bool> IsShort = new("--short")
     {
-        Description = "Leave out the fields that have their default, as a node always does. Only for YAML.",
+        Description = "Has no effect: YAML always leaves out the fields that have their default.",
     };
 
-    private static readonly Option<string> Format =
-        new Option<string>("--format") { Description = "The file format. Default: yaml, or json with -o json." }
-            .AcceptOnlyFromAmong("yaml", "json", "heartbeat", "ldirectord", "ipvsadm", "keepalived");
+    private static readonly Option<string> Format = new Option<string>("--format")
+    {
+        Description = "The file format. Only json has the fields that have their default. Default: yaml, or json with -o json.",
+    }.AcceptOnlyFromAmong("yaml", "json", "heartbeat", "ldirectord", "ipvsadm", "keepalived");
 
     private static readonly Option<string> Folder = new("--directory")
     {
@@ -32,7 +34,22 @@ internal static class ExportVerb
         Flags.ClusterArgument, Format, Revision, Folder, IsShort,
     };
 
-    public static string FormatOf(ParseResult args)
+    public static async Task RunAsync(ParseResult args, IClusterReader reader, Printer printer)
+    {
+        var (format, revision) = (FormatOf(args), args.GetValue(Revision));
+        var files = await RevisionVerbs.ReadAsync(revision, reader, () =>
+            format == "yaml" ? YamlFileAsync(reader, revision) : reader.ExportFilesAsync(format, revision));
+        Print(args, files, printer);
+    }
+
+    private static async Task<JsonArray> YamlFileAsync(IClusterReader reader, long? revision)
+    {
+        var (topology, stamp) = await reader.ExportTopologyAsync(revision);
+        var text = $"{stamp.Comment}\n{Yaml.FromJson(SparseJson.Write(topology))}";
+        return new JsonArray(new JsonObject { ["name"] = "topology.yaml", ["text"] = text });
+    }
+
+    private static string FormatOf(ParseResult args)
     {
         var format = args.GetValue(Format) ?? (args.GetValue(Flags.Output) == "json" ? "json" : "yaml");
         if (args.GetValue(IsShort) && format != "yaml")
@@ -41,9 +58,8 @@ internal static class ExportVerb
     }
 
     /// <param name="exported">Each entry has a name, a text, and what its format leaves unsaid.</param>
-    public static void Print(ParseResult args, JsonArray exported)
+    private static void Print(ParseResult args, JsonArray exported, Printer printer)
     {
-        var printer = new Printer(args.GetRequiredValue(Flags.Output));
         var files = exported.Select(file => new Text(Path.GetFileName($"{file?["name"]}"), $"{file?["text"]}".TrimEnd('\n'))).ToList();
         var unsaid = exported.SelectMany(file => file?["unsaid"]?.AsArray() ?? []).Select(text => $"{text}");
         foreach (var lost in unsaid.Distinct(StringComparer.Ordinal))

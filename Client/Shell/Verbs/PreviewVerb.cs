@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Verbs;
@@ -38,7 +39,15 @@ internal static class PreviewVerb
     public static Command Build() =>
         new("preview", "Predict what a fault would do, without changing anything.") { Nodes, CutOption, OneWayOption, Servers, Switch };
 
-    public static WhatIfQuestion Question(ParseResult args) => new()
+    public static async Task RunAsync(ParseResult args, IClusterReader reader, Printer printer)
+    {
+        var answer = await reader.PreviewAsync(Question(args));
+        printer.Print(answer, () => Lines(CliJson.Read<WhatIfAnswer>(answer)));
+    }
+
+    public static List<LinkCut> Cuts(ParseResult args) => [.. Cuts(args, CutOption), .. Cuts(args, OneWayOption)];
+
+    private static WhatIfQuestion Question(ParseResult args) => new()
     {
         NodesLost = args.GetValue(Nodes) ?? [],
         Cuts = Cuts(args),
@@ -46,7 +55,7 @@ internal static class PreviewVerb
         SwitchRebootSeconds = args.GetValue(Switch),
     };
 
-    public static IEnumerable<string> Lines(WhatIfAnswer answer) =>
+    private static IEnumerable<string> Lines(WhatIfAnswer answer) =>
     [
         .. answer.Partitions.Select(p => $"Partition {string.Join(", ", p.Members)}: {(p.Quorate ? "with" : "WITHOUT")} quorum afterwards"),
         .. Table.Of(["GROUP", "NOW", "THEN", "DOWNTIME"],
@@ -56,8 +65,6 @@ internal static class PreviewVerb
             $"Service {s.Service} keeps: {string.Join(", ", s.Left.DefaultIfEmpty(s.Fallback ?? "no server"))}"),
         .. answer.Notes.Select(note => "Note: " + note),
     ];
-
-    public static List<LinkCut> Cuts(ParseResult args) => [.. Cuts(args, CutOption), .. Cuts(args, OneWayOption)];
 
     private static IEnumerable<LinkCut> Cuts(ParseResult args, Option<string[]> option) =>
         (args.GetValue(option) ?? []).Select(cut => cut.Split(',') is [var from, var to]

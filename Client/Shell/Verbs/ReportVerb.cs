@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;
 
 namespace ClusterPortal.Client.Shell.Verbs;
@@ -7,7 +8,7 @@ namespace ClusterPortal.Client.Shell.Verbs;
 /// <summary>The options and the output of <c>report</c>.</summary>
 internal static class ReportVerb
 {
-    public static readonly Option<string> File = new("--file")
+    private static readonly Option<string> File = new("--file")
     {
         Description = "The new archive. Default: a dated name in the current directory.",
         HelpName = "path",
@@ -19,5 +20,12 @@ internal static class ReportVerb
             Flags.ClusterArgument, File,
         };
 
-    public static void Print(string path, Printer printer) => printer.Print(new JsonObject { ["file"] = path }, () => [path]);
+    public static async Task RunAsync(ParseResult args, IClusterReader reader, Printer printer)
+    {
+        var (name, content) = await reader.ReportAsync();
+        var path = args.GetValue(File) ?? name;
+        await using (var archive = LocalFiles.CreatePrivate(path))
+            await archive.BaseStream.WriteAsync(content);
+        printer.Print(new JsonObject { ["file"] = path }, () => [path]);
+    }
 }

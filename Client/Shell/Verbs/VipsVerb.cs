@@ -13,9 +13,9 @@ internal static class VipsVerb
     public static Command Build() =>
         new("vips", "List the VIPs and their nodes. A portal lists those of all clusters, unless you choose one.");
 
-    public static void Print(IEnumerable<ClusterVip> vips, Printer printer)
+    public static async Task RunAsync(ParseResult args, IClusterReader reader, Printer printer)
     {
-        var rows = vips.OrderBy(vip => vip.Cluster, StringComparer.Ordinal)
+        var rows = (await reader.VipsAsync()).OrderBy(vip => vip.Cluster, StringComparer.Ordinal)
             .Select(vip => new JsonObject { ["address"] = vip.Address, ["node"] = vip.Node, ["cluster"] = vip.Cluster });
         var document = new JsonArray([.. rows]);
         printer.Print(document, () => Listing.Lines(document));

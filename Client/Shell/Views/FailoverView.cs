@@ -8,8 +8,8 @@ namespace ClusterPortal.Client.Shell.Views;
 internal static class FailoverView
 {
     public static IEnumerable<string> Lines(IEnumerable<FailoverStory> failovers) => Table.Of(
-        ["STARTED", "GROUP", "FROM", "TO", "CAUSE", "DOWNTIME"],
-        failovers.Select(one => new[] { Wording.Time(one.StartedAt), one.Group, one.From, one.To, one.Cause, Downtime(one) }));
+        ["STARTED", "GROUP", "FROM", "TO", "CAUSE", "DOWNTIME", "FAILED-CHECK"],
+        failovers.Select(one => new[] { Wording.Time(one.StartedAt), one.Group, one.From, one.To, one.Cause, Downtime(one), Check(one) }));
 
     /// <summary>Null: it is unknown. One figure keeps its milliseconds.</summary>
     public static string? Downtime(FailoverStory move)
@@ -35,4 +35,7 @@ internal static class FailoverView
             yield return $"    remedy: {risk.Remedy}";
         }
     }
+
+    private static string? Check(FailoverStory move) =>
+        string.IsNullOrEmpty(move.ConditionError) ? move.Condition : $"{move.Condition}: {move.ConditionError}";
 }

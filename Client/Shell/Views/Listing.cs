@@ -20,6 +20,8 @@ internal sealed class Listing(params string[] columns)
 
     public static readonly Listing Services = new("service=name", "address", "port", "servers", "up", "drained");
 
+    public static readonly Listing RealServers = new("service", "server", "drained", "check=health", "serving", "name");
+
     public IEnumerable<string> Lines(IEnumerable<JsonNode?> rows) => Table.Of(
         Array.ConvertAll(columns, column => column.Split('=')[0].ToUpperInvariant()),
         rows.Select(row => Array.ConvertAll(columns, column => Cell(row, column.Split('=')[^1]))));

@@ -41,18 +41,15 @@ internal sealed record PluginResult(PluginState State, string Text)
     /// <summary>A monitoring system would read the usual exit code of a usage error, 2, as an outage.</summary>
     public static bool IsWanted(IEnumerable<string> arguments) => arguments.Contains("--nagios", StringComparer.Ordinal);
 
-    public static PluginResult Of(Verdict verdict) => new(StateOf(verdict), $"{Wording.Title(verdict)}. {Wording.Sentence(verdict)}");
-
-    /// <summary>The result of the cluster that is worst off, with its name.</summary>
+    /// <summary>The result of the cluster that is worst off. Among several, it is named.</summary>
     public static PluginResult WorstOf(IReadOnlyList<(string Name, Verdict Verdict)> clusters)
     {
         if (clusters.Count == 0)
-            return Unknown("The portal has no cluster.");
-        var worst = clusters.MinBy(cluster => Array.IndexOf(WorstFirst, StateOf(cluster.Verdict)));
-        var result = Of(worst.Verdict);
+            return Unknown("There is no cluster yet.");
+        var (name, verdict) = clusters.MinBy(cluster => Array.IndexOf(WorstFirst, StateOf(cluster.Verdict)));
         var healthy = clusters.Count(cluster => StateOf(cluster.Verdict) == PluginState.Ok);
-        var count = clusters.Count > 1 ? $"Healthy clusters: {healthy} of {clusters.Count}. " : "";
-        return result with { Text = $"{count}{worst.Name}: {result.Text}" };
+        var among = clusters.Count > 1 ? $"Healthy clusters: {healthy} of {clusters.Count}. {name}: " : "";
+        return new(StateOf(verdict), $"{among}{Wording.Title(verdict)}. {Wording.Sentence(verdict)}");
     }
 
     public PluginResult WithWarning(string warning) => new(State == PluginState.Ok ? PluginState.Warning : State, $"{Text} {warning}");

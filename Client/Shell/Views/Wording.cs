@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Globalization;
 using System.Resources;
 using ClusterPortal.Client.Text;
@@ -65,8 +66,7 @@ internal static class Wording
         select $"{problem.Data["group"]} {condition.Name}: {url}";
 
     public static string Outcome(ClientOutcome one) =>
-        $"{one.Seen.Service ?? one.Seen.Address} {ServedView.Word(one.State)}: {one.Message}"
-        + (one is { Seen.Service: null, Addresses: > 1 } ? $" (the worst of {one.Addresses} VIPs of {one.Seen.Group})" : "");
+        $"{one.Seen.Service ?? one.Seen.Address} {ServedView.Word(one.State)}: {one.Message}";
 
     public static string Length(long ms)
     {
@@ -95,6 +95,14 @@ internal static class Wording
     public static string Warning(string warning) => warning.Split(' ', 2) is [var word, .. var rest] && Find("Warning_" + word) is { } text
         ? text.Replace("{what}", string.Concat(rest), StringComparison.Ordinal)
         : warning;
+
+    /// <summary>The kinds of events for which this release has a sentence.</summary>
+    public static HashSet<string> EventKinds() =>
+        Strings.GetResourceSet(CultureInfo.InvariantCulture, createIfNotExists: true, tryParents: true)!.Cast<DictionaryEntry>()
+            .Select(entry => $"{entry.Key}".Split('_'))
+            .Where(key => key is ["Event", _, ..])
+            .Select(key => key[1])
+            .ToHashSet(StringComparer.Ordinal);
 
     public static string EventLine(ClusterEvent e) => $"{Time(e.At)}  {Of(e.Severity),-7}  {e.Node}  {e.Kind}  {Event(e)}";
 

@@ -51,8 +51,11 @@ public sealed class IncidentFiles(
         incident.StartedAt - moment <= Tolerance && moment - (incident.EndedAt ?? moment) <= Tolerance;
 
     /// <summary>A later revision may have marked more as secret.</summary>
-    private static FailoverStory WithoutSecrets(FailoverStory story, LiveCluster cluster) =>
-        story with { Phases = [.. story.Phases.Select(phase => phase with { Event = cluster.Redactor.Clean([phase.Event])[0] })] };
+    private static FailoverStory WithoutSecrets(FailoverStory story, LiveCluster cluster) => story with
+    {
+        ConditionError = cluster.Redactor.Clean(story.ConditionError),
+        Phases = [.. story.Phases.Select(phase => phase with { Event = cluster.Redactor.Clean([phase.Event])[0] })],
+    };
 
     private async Task<(FailoverStory Story, DateTimeOffset At)?> FindMoveAsync(
         LiveCluster cluster, long id, CancellationToken cancellationToken)

@@ -52,9 +52,7 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
             WasOnlyPaused = scene.IsResumed && pause is not null,
             WasHeld = scene.Departure.IsHeld,
             Fact = downtimes.ArrivalOf(scene),
-            FailedCondition = story.Cause != OrderCause.Condition ? null : scene.History.Take(scene.Move.Floor..scene.Move.Begin)
-                .LastOrDefault(e => e.Kind == EventKind.ConditionFailed && e.Node == story.From
-                    && e.List("group").Contains(story.Group, StringComparer.Ordinal)),
+            FailedCondition = story.ConditionFailureAmong(scene.BeforeBegin),
         };
     }
 }

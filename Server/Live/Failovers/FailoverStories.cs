@@ -45,7 +45,7 @@ internal static class FailoverStories
     private static FailoverStory Tell(Scene scene, long now)
     {
         var phases = Phases.Of(scene);
-        return new()
+        var story = new FailoverStory
         {
             Id = scene.First.Id,
             Group = scene.Group.Name,
@@ -59,6 +59,7 @@ internal static class FailoverStories
             Phases = phases,
             Lanes = Lanes.Of(scene),
         };
+        return story.WithCondition(story.ConditionFailureAmong(scene.BeforeBegin));
     }
 
     private static bool IsFinished(Scene scene, IReadOnlyList<FailoverPhase> phases, long now)

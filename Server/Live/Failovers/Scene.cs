@@ -36,6 +36,9 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
     /// <summary>From the first sign on.</summary>
     public IEnumerable<ClusterEvent> Since => Slice(FirstAt, End);
 
+    /// <summary>From the previous move to the starting.</summary>
+    public IEnumerable<ClusterEvent> BeforeBegin => Slice(Move.Floor, Move.Begin);
+
     /// <summary>From the starting on.</summary>
     public IEnumerable<ClusterEvent> SinceBegin => Slice(Move.Begin, End);
 

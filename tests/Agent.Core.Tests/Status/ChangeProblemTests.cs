@@ -55,7 +55,7 @@ public sealed class ChangeProblemTests
             view.Problems.Single(p => p.Code == ProblemCode.NoQuorum).Message);
         var plan = view.Group("web")!.Plan!;
         Assert.Equal("restore the connection from host1 to the ping group gateway, or correct its addresses",
-            PlacementWords.Remedy(plan, plan.Remedies[0], throughPortal: true));
+            PlacementWords.Remedy(plan, plan.Remedies[0]));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class OutageProblemTests
         Assert.Equal("Bring host1 back.", problem.Remedy.Message);
         var plan = ProblemWords.PlanOf(view, problem)!;
         Assert.Contains("run \"clusterportal-agent drbd-accept-copy disks\" on host2",
-            PlacementWords.Remedy(plan, plan.Remedies[^1], throughPortal: true), StringComparison.Ordinal);
+            PlacementWords.Remedy(plan, plan.Remedies[^1]), StringComparison.Ordinal);
         Assert.Equal(["host1"], problem.Nodes);
     }
 

@@ -1,5 +1,7 @@
-using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Fencing;
 
@@ -19,8 +21,11 @@ public sealed class HoldStatusTests
             Groups = [new() { Group = "web", State = GroupState.Starting, HoldRemainingMs = 42_000 }],
         };
 
-        var lines = StatusText.Of(report, PeerReports.None, view: null, "c", "none").Split('\n');
-        Assert.Contains("group       web held (42 s left)", lines);
+        var web = new Group { Name = "web", Resources = [new IpResource { Name = "ip", Address = "192.0.2.100" }] };
+        var view = ClusterView.Of(MemberStatus.Of(new() { Name = "c", Nodes = [AgentCluster.NodeOf(1)], Groups = [web] }, [report]));
+
+        var lines = new StatusText(view) { Agent = new(report, Portal: null), WithDetails = true }.Lines().ToList();
+        Assert.Contains("group       web held on a (42 s left), VIP 192.0.2.100", lines);
         Assert.Contains("lease       none: held services keep running, without their VIPs", lines);
     }
 }

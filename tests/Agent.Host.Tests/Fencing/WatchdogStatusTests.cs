@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Tests.Fencing;
@@ -21,6 +21,6 @@ public sealed class WatchdogStatusTests
             WatchdogMs = ms,
         };
 
-        Assert.Contains(line, StatusText.Of(report, PeerReports.None, view: null, "c", "none").Split('\n'));
+        Assert.Contains(line, NodeDetails.Of(report, view: null).Select(one => $"{one}"));
     }
 }

@@ -101,7 +101,7 @@ public sealed class ImportedPairTests(ITestOutputHelper output) : IDisposable
     private void AssertTakenOver()
     {
         Assert.Empty(_pair.Keepaliveds(1).Concat(_pair.Keepaliveds(2)));
-        Assert.Contains("set, gate open", Agent(1, "status"));
+        Assert.Contains("set, gate open", Agent(1, "status --details"));
         Assert.False(_pair.HasVip(2));
     }
 

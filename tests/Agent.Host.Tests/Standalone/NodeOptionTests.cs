@@ -27,7 +27,7 @@ public sealed class NodeOptionTests : IDisposable
         Assert.NotEmpty(Json(1, "out-of-service --dry-run")["impacts"]!.AsArray());
         var taken = Json(1, "out-of-service");
         Assert.Equal("out-of-service a done", $"{taken["kind"]} {taken["subject"]} {taken["state"]}");
-        Assert.Contains("vip stopped here, and runs on b", Pair.Command(1, "status"));
+        Assert.Contains("vip started on b", Pair.Command(1, "status"));
         Assert.DoesNotMatch("Revision|/nodes/|rollback", Pair.Command(1, "in-service"));
         Assert.Contains("Presets and other cuts need a portal", Pair.Command(1, "drill --cut-one-way a,b", exitCode: 2));
 

@@ -157,7 +157,7 @@ public sealed class RoutineChangeTests : IDisposable
         Pair.Command(1, """edit --add '/paths={"name": "new", "kind": "broadcast", "interface": "eth0", "port": 695}' --no-wait""");
         Assert.Contains("only on lan",
             Pair.Command(1, "edit --remove /paths/lan --remove /nodes/a/addresses --remove /nodes/b/addresses", exitCode: 7));
-        Assert.Contains("a up", Pair.Command(2, "status"));
+        Assert.Contains("a up", Pair.Command(2, "status --details"));
         Assert.Equal(1, Pair.Session(requests: 1));
         Assert.Empty(Pair.Events(2, EventKind.GroupStarted));
     }

@@ -40,7 +40,8 @@ internal sealed class ProxyHosts : IDisposable
         foreach (var guest in Lab.Guests.Take(nodes))
         {
             var status = "";
-            Wait.Until(() => (status = Lab.Try(guest, "clusterportal-agent status") ?? "").Contains($"{nodes} of {nodes} votes")
+            Wait.Until(() => (status = Lab.Try(guest, "clusterportal-agent status --details") ?? "")
+                .Contains($"{nodes} of {nodes} votes")
                 && !status.Contains("\nproblem "), () => $"{NameOf(guest)} says:\n{status}", pauseMs: 1_000);
         }
     }

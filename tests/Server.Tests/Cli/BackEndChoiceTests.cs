@@ -7,7 +7,8 @@ namespace ClusterPortal.Server.Tests.Cli;
 [Trait("Suite", "extended")]
 public sealed class BackEndChoiceTests(ITestOutputHelper output) : IDisposable
 {
-    private const string FromNode = "verdict ", FromPortal = "Cluster ";
+    /// <summary>Only a node tells of its connection to the portal.</summary>
+    private const string FromNode = "^verdict .*\nportal ", FromPortal = "^verdict .*\ncluster ";
 
     private readonly CliUser _user = new();
 
@@ -23,17 +24,17 @@ public sealed class BackEndChoiceTests(ITestOutputHelper output) : IDisposable
         var portal = $"mkdir /run/clusterportal-server; cd /run/clusterportal-server; ln -s {cluster.TokenFile} token; "
             + $"ln -s {cluster.Address.Text["unix:".Length..]} socket";
 
-        Assert.StartsWith(FromNode, await RunAsync(node, "status"), StringComparison.Ordinal);
+        Assert.Matches(FromNode, await RunAsync(node, "status"));
         Assert.Contains("--vip", await RunAsync(node, "init --help"), StringComparison.Ordinal);
         Assert.Contains("On its machine, root needs no login", await RunAsync(node, "alerts", 5), StringComparison.Ordinal);
-        Assert.StartsWith(FromPortal, await RunAsync(portal, "status"), StringComparison.Ordinal);
+        Assert.Matches(FromPortal, await RunAsync(portal, "status"));
         Assert.DoesNotContain("//localhost/", await RunAsync(portal, "create node-command --secret-file -"), StringComparison.Ordinal);
-        Assert.StartsWith(FromPortal, await RunAsync($"{node}; {portal}", "status"), StringComparison.Ordinal);
+        Assert.Matches(FromPortal, await RunAsync($"{node}; {portal}", "status"));
         Assert.Contains("maintenance a: done", await RunAsync($"{node}; {portal}", "maintenance"), StringComparison.Ordinal);
 
         await _user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
-        Assert.StartsWith(FromPortal, await RunAsync(node, "status"), StringComparison.Ordinal);
-        Assert.StartsWith(FromNode, await RunAsync(node, "status --state-dir /var/lib/clusterportal-agent"), StringComparison.Ordinal);
+        Assert.Matches(FromPortal, await RunAsync(node, "status"));
+        Assert.Matches(FromNode, await RunAsync(node, "status --state-dir /var/lib/clusterportal-agent"));
         _user.Variables["CLUSTERPORTAL_URL"] = "unix:" + _user.PathOf("no-portal");
         Assert.Contains("not logged in to the portal in", await RunAsync(portal, "status", 5), StringComparison.Ordinal);
     });

@@ -66,7 +66,8 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
         await ApplyAsync(_user.Write("cluster.yaml", Cluster));
         Assert.Contains("[single-path]", await _user.OkAsync("get", "readiness"));
         Assert.Empty(JsonNode.Parse(await _user.OkAsync("get", "failovers", "-o", "json"))!.AsArray());
-        var exported = await _user.OkAsync("export", "--short");
+        var exported = await _user.OkAsync("export");
+        Assert.Equal(exported, await _user.OkAsync("export", "--short"));
         Assert.DoesNotContain("deadtimeMs", exported);
         Assert.Equal("unchanged 1", await ApplyAsync(_user.Write("short.yaml", exported)));
     }
@@ -156,7 +157,7 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
         await _user.FailsAsync(7, "No fence device", "fence", "lb1");
         Assert.Contains("failed", (await _user.RunAsync(1, ["standby", "lb1"])).Out, StringComparison.Ordinal);
         Assert.Contains("not-enrolled", (await _user.RunAsync(9, ["status", "--check"])).Out, StringComparison.Ordinal);
-        Assert.StartsWith($"CLUSTER UNKNOWN: {_name}: ", (await _user.RunAsync(3, ["status", "--nagios"])).Out, StringComparison.Ordinal);
+        Assert.StartsWith("CLUSTER UNKNOWN: Waiting", (await _user.RunAsync(3, ["status", "--nagios"])).Out, StringComparison.Ordinal);
         await _user.OkAsync("delete", "cluster", _name);
         Assert.Null(portal.Live.Find(_name));
         var mistyped = await _user.RunAsync(3, ["status", "--nagios", "--bogus"]);
@@ -184,6 +185,8 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
         var described = _user.Write("c.json", CanonicalJson.WriteIndented(Samples.Topology(_name) with { Description = Hostile }));
         await _user.OkAsync("apply", "-f", described);
         Assert.Equal("unchanged 2", await ApplyAsync(_user.Write("c.yaml", await _user.OkAsync("export"))));
+        await _user.OkAsync("edit", "--set", "/description=left\u202eright");
+        Assert.Equal("unchanged 3", await ApplyAsync(_user.Write("c.yaml", await _user.OkAsync("export"))));
     }
 
     [Fact]

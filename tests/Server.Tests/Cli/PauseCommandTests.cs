@@ -23,7 +23,7 @@ public sealed class PauseCommandTests(PortalFixture portal)
         var held = new GroupReport { Group = "vip", State = GroupState.Starting, HoldRemainingMs = 42_000 };
         cluster.Show(healthy.With("lb1", report => report with { Groups = [held], Addresses = [] }));
         await portal.UntilAsync(_name, status => status.Problems!.Any(problem => problem.Code == ProblemCode.GroupDown));
-        Assert.Matches(@"(?s)vip +held +lb1.*vip on lb1 \(42 s left\)", await user.OkAsync("status"));
+        Assert.Contains("vip held on lb1 (42 s left)", await user.OkAsync("status"), StringComparison.Ordinal);
         Assert.Contains("are held: they keep running for up to 42 s more", await user.OkAsync("status"), StringComparison.Ordinal);
     }
 

@@ -15,7 +15,7 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
     {
         var status = await _user.OkAsync("status");
         output.WriteLine(status);
-        Assert.Matches(@"\nvip +started +a +10\.88\.0\.50 ", status);
+        Assert.Contains("vip started on a, VIP 10.88.0.50\n", status, StringComparison.Ordinal);
         var standby = await _user.RunAsync(0, ["standby", "a", "-m", "new memory"]);
         Assert.Equal("standby a: done\n", standby.Out);
         Assert.Contains("The command \"online a\" undoes this.\n", standby.Errors, StringComparison.Ordinal);
@@ -71,7 +71,7 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         using var watch = _user.Start("status", "--watch");
         cluster.Job.Stick(1);
         Assert.Contains("job failed to stop on a", (await _user.RunAsync(1, ["move", "job", "b"])).Errors, StringComparison.Ordinal);
-        await watch.PrintedAsync("remedy: Fix the cause on a, then clear the fail count of job. Command: clusterportal cleanup job");
+        await watch.PrintedAsync("job: Fix the cause on a, then clear the fail count of job. Command: clusterportal cleanup job");
         output.WriteLine(watch.Now.Out);
         cluster.Job.Repair(1);
         await _user.OkAsync("cleanup", "job");
@@ -85,7 +85,7 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         using var follow = _user.Start("events", "--follow", "--node", "c", "--limit", "1000", "-o", "json");
         using var watch = _user.Start("status", "--watch");
         await follow.PrintedAsync("agent-started");
-        await watch.PrintedAsync("Quorum: yes");
+        await watch.PrintedAsync("c online");
         await cluster.EndPortalAsync("KILL");
         await follow.PrintedAsync("Lost the connection");
         await watch.PrintedAsync("Cannot reach the portal");

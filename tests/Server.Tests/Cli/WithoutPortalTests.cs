@@ -19,7 +19,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
         Assert.Equal(1, (await UntilAsync(cluster, C, "job failed to stop on b, at resource program", "move", "job", "a")).Code);
         var blocked = await UntilAsync(cluster, C, "on b, then clear the fail count of job. Command: clusterportal cleanup job", "status");
         output.WriteLine(blocked.Out);
-        await UntilAsync(cluster, C, "elsewhere   job blocked on b", "status");
+        await UntilAsync(cluster, C, "group       job blocked on b", "status");
         cluster.Job.Repair(B);
         await UntilAsync(cluster, C, "cleanup job (b): done", "cleanup", "job");
         await UntilAsync(cluster, C, "job started on a", "status");
@@ -50,7 +50,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
             "add table inet old; add chain inet old in { type filter hook input priority 0; }; "
             + "add rule inet old in udp dport 694 @th,336,8 0x21 drop"]);
         Assert.Equal(new Outcome(0, "", ""), await filter.EndAsync());
-        await UntilAsync(cluster, C, "a does not answer", "status");
+        await UntilAsync(cluster, C, "a is a member of the cluster, but does not send its status to c", "status");
         Assert.Equal(1, (await UntilAsync(cluster, C, "No answer from a. Run this there", "cleanup", "job")).Code);
         await MoveToBAsync(cluster);
         cluster.KillAgent(B);
@@ -82,7 +82,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
     {
         Assert.False(cluster.Job.Runs(A));
         Assert.Equal(0, (await UntilAsync(cluster, C, "Confirmed that b is off", "confirm-fenced", "b")).Code);
-        await UntilAsync(cluster, A, "group       job started", "status");
+        await UntilAsync(cluster, A, "job started on a", "status");
         Assert.True(cluster.Job.Runs(A));
     }
 }

@@ -68,7 +68,9 @@ public sealed class WorkInProgressTests(PortalFixture portal) : IAsyncLifetime
     [Fact]
     public async Task A_restored_export_is_still_outdated_when_it_is_edited()
     {
-        var exported = await _user.OkAsync("export");
+        // Unlike the command's export, a download says "drain: false".
+        using var admin = portal.Admin();
+        var exported = $"{JsonNode.Parse(await admin.GetStringAsync($"/api/v1/clusters/{_name}/export/yaml"))![0]!["text"]}";
         await SaveAsync(Busy);
         await _user.OkAsync("apply", "-f", _user.Write("c.yaml", exported), "--allow", "none");
 

@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Agent.Operations.WhatIf;
-using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -108,12 +107,11 @@ public sealed class ServiceAnswerTests
     {
         var status = Status(Http, owner: [Web1, Web2], standby: [])
             .With("lb1", report => report with { Checks = [report.Checks[0], report.Checks[1] with { FailsSelfTest = true }] });
-        var list = GetVerb.OfStatus.Single(verb => verb.Name == "real-servers");
 
-        var rows = list.Rows(new StatusView(status, now: null));
+        var rows = new StatusRows(ClusterView.Of(status)).RealServers();
 
         Assert.All(rows, row => Assert.Equal("down", (string?)row!["check"]));
-        Assert.Collection(list.Listing.Lines(rows),
+        Assert.Collection(Listing.RealServers.Lines(rows),
             heading => Assert.Matches("^SERVICE +SERVER +DRAINED +CHECK +SERVING +NAME$", heading),
             first => Assert.Matches(" down +false +web1$", first),
             second => Assert.Matches(" fails-self-test +false +web2$", second));

@@ -107,13 +107,13 @@ public sealed class PrintedRemedyTests
         string.Join('\n', view.Problems.Where(problem => problem.Code == code).SelectMany(problem => Lines(view, problem)));
 
     private static IEnumerable<string> Lines(ClusterView view, ClusterProblem problem) => ProblemWords.PlanOf(view, problem) is { } plan
-        ? plan.Remedies.Select(remedy => PlacementWords.Remedy(plan, remedy, throughPortal: true))
-        : [ProblemWords.Remedy(problem, throughPortal: true)];
+        ? plan.Remedies.Select(remedy => PlacementWords.Remedy(plan, remedy))
+        : [ProblemWords.Remedy(problem)];
 
-    /// <summary>Those of both status commands, alerts, the dashboard's tables and readiness.</summary>
+    /// <summary>Those of the status, alerts, the dashboard's tables and readiness.</summary>
     private static IEnumerable<string> EveryRemedy(ClusterView view) =>
     [
-        .. view.Problems.SelectMany(problem => Lines(view, problem).Append(ProblemWords.Remedy(problem, throughPortal: false))),
+        .. view.Problems.SelectMany(problem => Lines(view, problem).Append(ProblemWords.Remedy(problem))),
         .. view.Groups.SelectMany(group => group.Plan?.Candidates ?? []).Select(candidate => $"{CandidateRemedies.For(candidate)}"),
         .. ReadinessCheck.Of(view.Status, view.Status.Topology).Risks.Select(risk => risk.Remedy),
     ];

@@ -30,7 +30,8 @@ internal sealed class CommandTable(
         new(Members.HistoryVerb, Member: _ => members.Events(1_000)),
         new(Members.FactsVerb, Member: _ => members.Facts()),
         new(PeerClocks.Verb, Member: _ => clocks.Answer()),
-        new("snapshot", Socket: call => cluster.Snapshot(skipped: call.Request.Peers)),
+        new("snapshot", Socket: call =>
+            call.Request.AskPeers ? control.StatusSnapshot(call.PortalState) : cluster.Snapshot(skipped: call.Request.Peers)),
         new(UnservedGroups.Verb, Member: _ => unserved.Answer()),
         new(AlertHook.Verb, Member: _ => alerts.Answer()),
         new(EventKind.OperatorAction, Socket: call => control.RecordReason(call.Request)),
@@ -89,8 +90,8 @@ internal sealed class CommandTable(
         : CommandResult.Refused($"The agent of {node} does not support {command.Verb}.");
 
     /// <summary>From the control socket.</summary>
-    /// <param name="portal">The state of the portal connection, for <c>status</c>.</param>
-    public ControlResponse Answer(ControlRequest request, string portal) =>
+    /// <param name="portal">The state of the portal connection, for <c>status</c>; null: there is no portal.</param>
+    public ControlResponse Answer(ControlRequest request, string? portal) =>
         Find(request.Verb)?.Socket?.Invoke(new Call(request, portal, AnswerMember))
         is { } answer ? answer with { Error = secrets().Clean(answer.Error), Note = secrets().Clean(answer.Note) }
         : new ControlResponse(false, Error: $"The agent does not support {request.Verb}.");
@@ -109,7 +110,7 @@ internal sealed class CommandTable(
         string Verb, Func<AgentCommand, Task<CommandResult>>? Portal = null, Func<Call, ControlResponse>? Socket = null,
         Func<AgentCommand, RelayAnswer>? Member = null);
 
-    private sealed record Call(ControlRequest Request, string PortalState, Func<AgentCommand, RelayAnswer> AsMember)
+    private sealed record Call(ControlRequest Request, string? PortalState, Func<AgentCommand, RelayAnswer> AsMember)
     {
         public AgentCommand Command => new(Guid.Empty, Request.Verb, Request.Group, Request.Target)
         {

@@ -1,12 +1,15 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Daemon.Succession;
 using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.State.Events;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Daemon.Commands;
 
@@ -19,13 +22,28 @@ internal sealed class ControlRequests(
 
     private const int LongestReason = 500;
 
-    /// <param name="portal">The state of the portal connection.</param>
-    public ControlResponse Status(bool askPeers, string portal)
+    /// <summary>As text and with all details, for a support archive and for the command line of 0.7.0.</summary>
+    /// <param name="portal">The state of the portal connection; null: there is no portal.</param>
+    public ControlResponse Status(bool askPeers, string? portal)
     {
         var (peers, own) = (askPeers ? cluster.Survey() : PeerReports.None, status.Report());
         var view = peers.ViewFrom(own, status.Topology);
         view = askPeers ? handovers.Judge(view) : view;
-        return StatusSummary.Response(StatusText.Of(own, peers, view, identity.Cluster, portal), view);
+        var text = new StatusText(view) { Agent = new(own, portal), WithDetails = true };
+        return StatusSummary.Response(StatusSummary.TextOf(text.Lines()), view);
+    }
+
+    /// <summary>All from which <c>status</c> makes its verdict, also before the node has a topology.</summary>
+    /// <param name="portal">As for <see cref="Status"/>.</param>
+    public ControlResponse StatusSnapshot(string? portal)
+    {
+        var (peers, own, topology) = (cluster.Survey(), status.Report(), status.Topology);
+        var reports = new MemberReports(topology is null ? "" : CanonicalJson.Write(Secrets.Hide(topology)), own, peers.Reports)
+        {
+            Portal = portal,
+            Handovers = handovers.Judge(peers.ViewFrom(own, topology))?.Status.Problems,
+        };
+        return new(Ok: true, JsonSerializer.Serialize(reports, RelayJson.Default.MemberReports));
     }
 
     /// <param name="askPeers">Adds the cluster's verdict and problems.</param>
@@ -34,7 +52,7 @@ internal sealed class ControlRequests(
         var (peers, own) = (askPeers ? cluster.Survey() : null, status.Report());
         var view = peers is null ? null : handovers.Judge(peers.ViewFrom(own, status.Topology));
         var json = JsonSerializer.SerializeToNode(own, ContractJson.Default.NodeReport)!;
-        return StatusSummary.Response(StatusSummary.WithVerdict(json, view), view);
+        return StatusSummary.Response(StatusSummary.WithVerdict(json, view).ToJsonString() + "\n", view);
     }
 
     public ControlResponse CutOver(AgentCommand command) =>

@@ -28,7 +28,7 @@ internal sealed class MemberCommands(
 
     public RelayAnswer Events(int count) => Read(latest => latest.Where(e => !FactEvent.IsFact(e.Kind)).Take(count));
 
-    /// <summary>The latest facts, the orders that name the causes of moves, and the oldest event that was searched for them.</summary>
+    /// <summary>The latest facts, the events that name the causes of moves, and the oldest event that was searched for them.</summary>
     public RelayAnswer Facts() => Read(FactsAmong);
 
     public RelayAnswer Check(AgentCommand command, DraftChecker drafts, bool observing) =>
@@ -74,7 +74,8 @@ internal sealed class MemberCommands(
     private static IEnumerable<NodeEvent> FactsAmong(IEnumerable<NodeEvent> latest)
     {
         var searched = latest.Take(MostSearched).ToList();
-        var facts = searched.Where(e => FactEvent.IsFact(e.Kind) || e.Kind == EventKind.OrderGiven).Take(MostFacts).ToList();
+        var facts = searched.Where(e => FactEvent.IsFact(e.Kind) || e.Kind is EventKind.OrderGiven or EventKind.ConditionFailed)
+            .Take(MostFacts).ToList();
         return facts.Count == MostFacts ? facts : facts.Union(searched.TakeLast(1));
     }
 

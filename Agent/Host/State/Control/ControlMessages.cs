@@ -14,7 +14,10 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
     /// <value>For drill: how long.</value>
     public int Seconds { get; init; }
 
-    /// <value>For status and report: also show what the other members report. This takes seconds when one does not answer.</value>
+    /// <value>
+    /// For status and report: also show what the other members report. This takes seconds when one does not answer.
+    /// For snapshot: it is for <c>status</c>.
+    /// </value>
     public bool AskPeers { get; init; }
 
     /// <value>For take-over: without it, 0.7.0 removes its VIPs before it gives its place.</value>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -9,15 +10,18 @@ namespace ClusterPortal.Agent.Host.State.Control;
 internal sealed record StatusSummary(bool Healthy, string Text, string Json, bool Provisional = false)
 {
     /// <param name="view">Null: the node has no topology yet.</param>
-    public static StatusSummary Of(string node, ClusterView? view) =>
-        new(StatusCheck.Passes(view?.Verdict), StatusText.Summary(view), WithVerdict(new JsonObject { ["node"] = node }, view),
-            view?.IsProvisional == true);
+    public static StatusSummary Of(string node, ClusterView? view) => new(
+        StatusCheck.Passes(view?.Verdict),
+        TextOf(new StatusText(view).Summary()),
+        WithVerdict(new JsonObject { ["node"] = node }, view).ToJsonString() + "\n",
+        view?.IsProvisional == true);
+
+    public static string TextOf(IEnumerable<string> lines) => string.Concat(lines.Select(line => line + "\n"));
 
     public static ControlResponse Response(string text, ClusterView? view) =>
         new(Ok: true, text) { Healthy = StatusCheck.Passes(view?.Verdict), Provisional = view?.IsProvisional };
 
-    /// <summary>As one line of JSON.</summary>
-    public static string WithVerdict(JsonNode document, ClusterView? view)
+    public static JsonNode WithVerdict(JsonNode document, ClusterView? view)
     {
         if (view is not null)
         {
@@ -26,6 +30,6 @@ internal sealed record StatusSummary(bool Healthy, string Text, string Json, boo
                 [.. view.Problems.Take(ClusterView.MostProblems)], ContractJson.Default.IReadOnlyListClusterProblem);
         }
 
-        return document.ToJsonString() + "\n";
+        return document;
     }
 }

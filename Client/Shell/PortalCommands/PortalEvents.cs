@@ -5,45 +5,37 @@ using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Client.Shell.Portal;
 using ClusterPortal.Client.Shell.Verbs;
-using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.PortalCommands;
 
-internal static class EventsCommand
+/// <summary>The events that a portal has stored for a cluster, and their stream.</summary>
+internal sealed class PortalEvents(Session session, string clusterPath)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    public static async Task RunAsync(Session session)
-    {
-        var (args, events) = (session.Args, await session.ClusterAsync() + "/events");
-        var filtered = events + PortalRequest.Query(
-            ("limit", EventFlags.LimitOf(args)), ("node", args.GetValue(EventFlags.Node)),
-            ("kind", args.GetValue(EventFlags.Kind)), ("severity", args.GetValue(EventFlags.Severity)),
-            ("notBefore", args.GetValue(SinceFlag.Option)?.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)));
-        if (!args.GetValue(EventFlags.Follow))
-        {
-            var page = await PageAsync(session, filtered);
-            session.Printer.Print(page, () => page.Select(Line));
-            SinceFlag.NoteIfCut(args, page.Count, EventFlags.LimitOf(args));
-            return;
-        }
+    /// <summary>Oldest first.</summary>
+    public Task<JsonArray> ReadAsync(EventFilter filter) => PageAsync(PathOf(filter));
 
+    public async Task FollowAsync(EventFilter filter, Action<JsonNode> take)
+    {
         // Ids rise in the order of storing. One of them divides history from stream, so nothing is lost or shown twice.
-        var last = (await PageAsync(session, events)).Select(IdOf).DefaultIfEmpty().Max();
-        foreach (var past in (await PageAsync(session, filtered)).Where(e => IdOf(e) <= last))
-            session.Printer.PrintNext(past!, () => [Line(past)]);
-        await FollowAsync(session, filtered, last);
+        var last = (await PageAsync(clusterPath + "/events")).Select(IdOf).DefaultIfEmpty().Max();
+        foreach (var past in (await ReadAsync(filter)).Where(e => IdOf(e) <= last))
+            take(past!);
+        await StreamAsync(PathOf(filter), last, take);
     }
 
     private static long IdOf(JsonNode? happened) => CliJson.Read<ClusterEvent>(happened).Id;
 
-    private static async Task<JsonArray> PageAsync(Session session, string path) =>
+    private string PathOf(EventFilter filter) => clusterPath + "/events" + PortalRequest.Query(
+        ("limit", filter.Limit), ("node", filter.Node), ("kind", filter.Kind), ("severity", filter.Severity),
+        ("notBefore", filter.Since?.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)));
+
+    private async Task<JsonArray> PageAsync(string path) =>
         [.. ((await session.Portal.GetAsync(path))["events"]?.AsArray() ?? []).Reverse().Select(e => e?.DeepClone())];
 
-    private static string Line(JsonNode? json) => Wording.EventLine(CliJson.Read<ClusterEvent>(json));
-
-    private static async Task FollowAsync(Session session, string path, long last)
+    private async Task StreamAsync(string path, long last, Action<JsonNode> take)
     {
         for (var isDown = false; ; await Task.Delay(RetryInterval, session.Cancel))
         {
@@ -58,7 +50,7 @@ internal static class EventsCommand
                 {
                     var happened = JsonNode.Parse(item.Data);
                     last = IdOf(happened);
-                    session.Printer.PrintNext(happened!, () => [Line(happened)]);
+                    take(happened!);
                 }
             }
             catch (Exception e) when (e is CliException { IsTransient: true } or IOException)
