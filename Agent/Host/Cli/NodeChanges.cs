@@ -44,7 +44,8 @@ internal sealed class NodeChanges(ParseResult parsed, TimeProvider time) : IChan
         var erased = new MemberHistory(_state, held, Members).Objections(file, bases, plan.Plan.Changes, _approval.IsStrict);
 
         // Standard input may be anybody's file, so it is not remembered.
-        var isRemembered = file.Stamp is not null && file.Path != "-" && !file.Path.StartsWith("/dev/", StringComparison.Ordinal);
+        var path = parsed.GetRequiredValue(Flags.File);
+        var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
         return Planned(change, plan with { Objections = erased, ErasesChanges = erased.Count > 0 },
             revision => bases.Applied(file, isRemembered ? ExportStamp.Of(revision.Number, revision.Hash) : null));
     }
