@@ -38,6 +38,7 @@ public sealed class ServiceWatch
     private List<Impact> _otherStops = [];
     private int _relapses;
     private TimeSpan _heardAt;
+    private TimeSpan _startingAt;
 
     public ServiceWatch(ClusterView before, TopologyPlan plan, long revision)
     {
@@ -132,9 +133,16 @@ public sealed class ServiceWatch
         var grace = IsRepair ? LongestRepair : SettlingTimes.Grace(topology, _plan, baseline.Kept.DownIn(now));
         if (keepsDying || _watch.HasLasted(grace))
             return ServiceResult.Lost;
-        var isQuiet = age - _watch.WellSince >= SettlingTimes.Quiet(topology, _plan);
+        if (now.Reports.Any(StartsEditedGroup))
+            _startingAt = age;
+        var quiet = SettlingTimes.Quiet(topology, _plan);
+        var isQuiet = age - _watch.WellSince >= quiet && age - _startingAt >= quiet;
         return isQuiet && _watch.Missing is null ? ServiceResult.Confirmed : null;
     }
+
+    /// <summary>An appended resource starts while all is well, and its first monitor comes later. Retries could last for ever.</summary>
+    private bool StartsEditedGroup(NodeReport report) => report.Groups.Any(group => group is { State: GroupState.Starting, FailCount: 0 }
+        && _plan.Changes.Any(change => change.Pointer.Split('/') is [_, "groups", var name, "resources", ..] && name == group.Group));
 
     /// <summary>One stage with all nodes and groups. The watch may have begun late, so the agents' uptimes tell the stage's age.</summary>
     private HarmScope ScopeOf(ClusterView now, TimeSpan age)

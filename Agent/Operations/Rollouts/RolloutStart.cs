@@ -11,7 +11,7 @@ namespace ClusterPortal.Agent.Operations.Rollouts;
 /// <param name="Plan">What the operator has accepted.</param>
 internal sealed record RolloutStart(long Revision, string Hash, string Previous, string Status, string Plan)
 {
-    /// <value>The revision's own topology. Null: 0.6.0 has started the rollout, which then ends at a later edit.</value>
+    /// <value>The revision's own topology. Without it, as in a portal that resumes the watch, a later edit ends the rollout.</value>
     public string? Changed { get; init; }
 
     /// <value>The revision is watched but never undone. It is a rollback, or the operator has consented to a stop.</value>
