@@ -23,7 +23,7 @@ internal sealed partial class ChangeRun
         var access = new MemberAccess(_portal.StatusOnNode(), _portal.Topology, nodes: null!); // the review below stands in for them
         var planner = new RequestPlanner(access);
         _planned = (action is not null ? planner.OutlookAsync(action, default)
-            : planner.OutlookAsync(draft, SimulatedPortal.Review(_portal.Topology, draft), default)).Result;
+            : planner.OutlookAsync(draft, _portal.Review(_portal.Topology, draft), default)).Result;
         var onNode = Text(_planned, access.RefusalAsync(draft, default).Result);
         var inPortal = Text(_portal.Plan(draft, action), ChangeGuards.Refusal(_portal.Topology, draft, _portal.Status()));
         Require(onNode == inPortal ? [] : [$"a node plans \"{onNode}\", and the portal \"{inPortal}\""]);

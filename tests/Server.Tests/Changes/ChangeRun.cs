@@ -63,6 +63,13 @@ internal sealed partial class ChangeRun
         return Failure(seed, run, (Action)run.Boot + run.Patch, log);
     }
 
+    /// <summary>The same for an unattended script. Odd seeds have no portal.</summary>
+    public static string? FailureOfScript(ulong seed, TextWriter? log, ExemptionCounts exemptions)
+    {
+        var run = new ChangeRun(seed, Mutant.None, log, isBasic: false, exemptions) { IsOnNode = seed % 2 == 1 };
+        return Failure(seed, run, run.RunScript, log);
+    }
+
     private static string? Failure(ulong seed, ChangeRun run, Action play, TextWriter? log)
     {
         try
@@ -88,13 +95,13 @@ internal sealed partial class ChangeRun
 
     private List<Client> ClientsOf(ClusterTopology topology) => Client.For(_cluster, topology, _portal.Checks);
 
-    /// <summary>Of the events, a plan reads those that tell whether an absent node is off.</summary>
+    /// <summary>Of the events, a plan reads those that tell whether an absent node is off. A script also waits for restarts.</summary>
     private void Hear(string node, EmitEvent said)
     {
         _portal.HasNews = true;
         if (said.Kind == EventKind.NodeFenced && !IsFencedAgain(said.Data["target"]))
             _fenced.Add(said.Data["target"]);
-        if (said.Kind is EventKind.NodeFenced or EventKind.NodeUp)
+        if (said.Kind is EventKind.NodeFenced or EventKind.NodeUp || (_file is not null && said.Kind == EventKind.GroupStarted))
             _portal.Record(node, said);
     }
 

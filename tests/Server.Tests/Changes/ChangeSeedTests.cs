@@ -55,6 +55,10 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     public void Service_returns_after_a_failed_action_if_its_former_owner_can_serve() =>
         PlaySeeds(1, 3 * Few, (seed, log) => ChangeRun.FailureOfPatch(seed, log, _exemptions));
 
+    [Fact]
+    public void An_unattended_script_is_held_to_the_four_rules() =>
+        PlaySeeds(1, Few, (seed, log) => ChangeRun.FailureOfScript(seed, log, _exemptions));
+
     [Theory]
     [InlineData(3794)] // a rollback restarts a group and removes a dependency on it
     [InlineData(4147)] // a node is added, and a group moves to it

@@ -24,6 +24,9 @@ internal sealed class SimulatedOperator(Cluster cluster, SimulatedPortal portal,
 
     public bool HasSucceeded { get; private set; }
 
+    /// <value>How the rollout of an edit has ended.</value>
+    public RolloutPhase Phase { get; private set; }
+
     public TimeSpan EndedAt { get; private set; }
 
     public string Result => $"{EndedAt.TotalSeconds:0.00} s: {_run!.GetAwaiter().GetResult()}";
@@ -74,7 +77,11 @@ internal sealed class SimulatedOperator(Cluster cluster, SimulatedPortal portal,
         return $"{result}";
     }
 
-    private async Task<string> ApplyAsync(ClusterTopology draft) => $"{await RollOutAsync(draft)}";
+    private async Task<string> ApplyAsync(ClusterTopology draft)
+    {
+        Phase = await RollOutAsync(draft);
+        return $"{Phase}";
+    }
 
     private async Task<string> EndAsync(Task<string> command)
     {

@@ -22,6 +22,9 @@ internal sealed partial class SimulatedPortal
 
     private Action? _restoreFaults;
 
+    /// <value>Runs that make such typos on purpose leave it off, because they compare each impact with a client.</value>
+    public bool AnnouncesUnstartable { get; set; }
+
     public bool IsOnTrial => _released is not null;
 
     public ClusterTopology Previous => _revisions[_base - 1];
@@ -34,8 +37,12 @@ internal sealed partial class SimulatedPortal
         return OutlookOf(Forecast.IsForAgents(action) ? situation.OfAction(action!) : situation.OfChange(draft, review, action));
     }
 
-    public static DraftReview Review(ClusterTopology before, ClusterTopology draft) =>
-        new() { Lacking = [.. SimulatedHosts.Lacking(draft, new TopologyDelta(before, draft).Resources)] };
+    public DraftReview Review(ClusterTopology before, ClusterTopology draft)
+    {
+        var altered = new TopologyDelta(before, draft).Resources;
+        var unstartable = altered.Where(resource => AnnouncesUnstartable && SimulatedHosts.IsVisiblyWrong(resource));
+        return new() { Lacking = [.. SimulatedHosts.Lacking(draft, altered)], Unstartable = [.. unstartable.Select(one => one.Name)] };
+    }
 
     /// <summary>As the admission of an action. Returns the reports that it is then planned from.</summary>
     public ClusterStatus AwaitDelivery(ClusterStatus seen)
