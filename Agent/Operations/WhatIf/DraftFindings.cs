@@ -132,7 +132,11 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
         .Concat((reply.Asked.Conditions ?? []).Where(asked => LacksProgram(reply, asked.Pointer)).Select(Failed))
         .DistinctBy(result => (result.Group, result.Name));
 
-    private IEnumerable<string> Unstartable() =>
+    private IEnumerable<string> Unstartable() => Starts().GroupBy(start => start.Resource, StringComparer.Ordinal)
+        .Where(starts => starts.All(start => start.Fails)).Select(starts => starts.Key);
+
+    /// <summary>One for each altered resource and each node that has checked it.</summary>
+    private IEnumerable<(string Resource, bool Fails)> Starts() =>
         from reply in replies
         where reply.Trouble != NodeTrouble.Away
         let failing = reply.Findings.Where(finding => finding.Effect == DraftEffect.Fails).Select(ResourcePointer)
@@ -140,9 +144,7 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
         from asked in reply.Asked.Groups
         from change in asked.Changes
         let fails = failing.Contains(JsonPointer.Append(asked.Pointer + "/resources", change.Index))
-        group fails by asked.Group.Resources[change.Index].Name into results
-        where !results.Contains(false)
-        select results.Key;
+        select (asked.Group.Resources[change.Index].Name, fails);
 
     /// <summary>Empty unless the finding keeps a resource from starting.</summary>
     private static string ResourcePointer(DraftFinding finding) =>

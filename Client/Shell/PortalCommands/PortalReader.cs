@@ -22,9 +22,9 @@ internal sealed class PortalReader(Session session) : IClusterReader
         {
             return await ReadStatusAsync(withFailovers);
         }
-        catch (Exception e) when (e is not CliException && Session.Explain(e) is { } failure)
+        catch (Exception e) when (e is not CliException && Session.Explain(e) is not null)
         {
-            throw failure;
+            throw Session.Explain(e)!;
         }
     }
 

@@ -174,7 +174,7 @@ public sealed class SourceLine
 
     private string Blotted(ImportOutcome outcome)
     {
-        IReadOnlyList<(int Start, int Length)> hidden = _secrets ?? (IReadOnlyList<(int, int)>)[];
+        var hidden = _secrets ?? [];
         var unread = outcome is ImportOutcome.Empty or ImportOutcome.Ignored or ImportOutcome.Error or ImportOutcome.Warning;
         // Old passwords stay behind in comments, also after a line that was understood.
         var from = unread && hidden.Count == 0 ? 0 : Math.Min(Text.Length, Comment() - 1);
