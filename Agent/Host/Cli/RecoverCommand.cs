@@ -50,7 +50,7 @@ internal sealed class RecoverCommand(string state)
         var own = view.ReportOf(node)!;
         if (own.IsObserving())
             throw new AgentException("Nothing was changed. The agent only observes, so it has no quorum to recover.");
-        var loss = new QuorumLoss(view.Status.Topology, own, [.. view.Reports.Where(report => report.Node != node)]);
+        var loss = LossIn(view, node);
         if ((loss.Obstacle() ?? AnsweredVip(view, node)) is { } obstacle)
             throw new AgentException("Nothing was changed. " + obstacle);
 
@@ -61,10 +61,14 @@ internal sealed class RecoverCommand(string state)
         var unfenced = SwitchOff(loss, cancel);
         if (unfenced.Count > 0 && !isConfirmed && !await AgreesAsync($"Have you switched off {Names(unfenced)} yourself?", cancel))
             throw new AgentException($"No vote was given up. Switch off {Names(unfenced)}, and run this again.");
+        AwaitStops(node, [.. loss.Lost.Except(loss.WithFenceDevice, StringComparer.Ordinal), .. unfenced], cancel);
         Ask(loss, step: null);
         ControlClient.Ask(state, new(EventKind.OperatorAction) { Arguments = [QuorumLoss.Verb, Environment.UserName, Names(loss.Lost)] });
         return AwaitService(node, isOnlyNode: loss.Remaining.Count == 1);
     }
+
+    private static QuorumLoss LossIn(ClusterView view, string node) =>
+        new(view.Status.Topology, view.ReportOf(node)!, [.. view.Reports.Where(report => report.Node != node)]);
 
     private static async Task<bool> AgreesAsync(string question, CancellationToken cancel) =>
         Terminal.IsInteractive && await Terminal.ConfirmAsync(question, cancel);
@@ -149,6 +153,32 @@ internal sealed class RecoverCommand(string state)
             cancel.ThrowIfCancellationRequested();
             outcome = ControlClient.Ask(state, new(QuorumLoss.Verb) { Arguments = [RecoverySteps.Outcome, node] }).Text ?? "";
             return outcome.Length > 0;
+        }
+    }
+
+    /// <summary>
+    /// A node that is only cut off answers for no VIP while it holds and stops its services. It may have lost its lease a moment ago, so
+    /// the length of its silence proves nothing.
+    /// </summary>
+    private void AwaitStops(string node, IReadOnlyList<string> unfenced, CancellationToken cancel)
+    {
+        var reports = ActionWatch.Look(state, skipped: []).View.Reports;
+        var slowest = reports.SelectMany(report => report.Peers).Where(peer => unfenced.Contains(peer.Node, StringComparer.Ordinal))
+            .MaxBy(peer => peer.ConfirmationWaitMs);
+        if (slowest?.ConfirmationWaitMs is not { } waitMs)
+            return;
+        Print([$"{Holds.ConfirmationWait(reports, slowest.Node)}"]);
+        string? obstacle = null;
+        Polling.Until(HasObstacle, TimeSpan.FromMilliseconds(waitMs), Interval);
+        obstacle ??= AnsweredVip(ActionWatch.Look(state, skipped: []).View, node);
+        if (obstacle is not null)
+            throw new AgentException("No vote was given up. " + obstacle);
+
+        bool HasObstacle()
+        {
+            cancel.ThrowIfCancellationRequested();
+            obstacle = LossIn(ActionWatch.Look(state, skipped: []).View, node).Obstacle();
+            return obstacle is not null;
         }
     }
 

@@ -51,6 +51,22 @@ public sealed class ConfirmationTests(ITestOutputHelper output) : IDisposable
     }
 
     [RootFact]
+    [Trait("Suite", "extended")]
+    public void A_recovery_waits_until_a_service_that_is_only_cut_off_has_stopped()
+    {
+        Start(Topology(holdMs: 25_000));
+        _hosts.Network.Isolate(1);
+        _hosts.Network.Isolate(3);
+        _hosts.WaitForStatus(2, "WITHOUT quorum");
+        var said = "";
+
+        _hosts.Until(() => !(said = Say(2, "recover --yes", exitCode: null)).Contains("Nothing was changed"), "recover is refused");
+
+        Assert.Equal(["start 1", "stop 1", "start 2"], Noted);
+        Assert.Matches(@"takes effect in \d+ s", said);
+    }
+
+    [RootFact]
     [Trait("Suite", "soak")]
     public void An_answer_from_a_virtual_MAC_counts_and_one_from_a_real_server_does_not()
     {
