@@ -64,6 +64,10 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <value>The step in which a copy is being promoted; 0: none. The former primary is known to have stopped before it began.</value>
     public ulong Round => CloneStep.In(table, clone) is { Action: CopyAction.Promote, Stage: StepStage.Act } step ? step.Id : 0;
 
+    /// <value>The members whose copies in memory have data, as long as there is no primary.</value>
+    public IReadOnlyList<string> FilledCopies =>
+        [.. Members.Where(node => FactsOf(node)?.Database == CopyFacts.Filled).Order(StringComparer.Ordinal)];
+
     /// <value>The member that has been ordered to promote its copy.</value>
     internal string? Candidate => Members.FirstOrDefault(node => StateOf(node).Wants == CopyAction.Promote);
 

@@ -32,6 +32,9 @@ public sealed class CopyRepairs
             return Refuse($"{_copy.Clone.Name} has a primary on {primary}, so nothing was changed. To switch over, use move.");
         if ((Watch.Reading ?? Watch.Hold.Reading) is not { IsRecovering: false } reading)
             return Refuse($"{Name} does not run, or is still starting. Bring the node online, and wait until status shows the copy.");
+        if (reading.IsEmpty && Watch.Copies.FilledCopies is [_, ..] filled)
+            return Refuse($"{Name} is empty, and would erase the data on {string.Join(", ", filled)}. Nothing was changed. "
+                + "Run accept-copy there, or delete that data first.");
         return await _copy.Session.Store(Watch.Copies.Accept(Node, reading))
             ? new(Ok: true, $"{Name} will be the next primary. Writes that only other copies have are lost.\n")
             : NoQuorum();

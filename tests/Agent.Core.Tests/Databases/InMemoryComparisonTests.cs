@@ -71,6 +71,7 @@ public sealed class InMemoryComparisonTests
         var (result, nodes) = copies.Compare(round: null, isLate: true);
 
         Assert.Equal(expected, string.Join(' ', nodes.Prepend(result.ToString())));
+        Assert.Equal(result == ComparisonResult.Unchosen ? nodes : [], copies.FilledCopies);
         var rating = CopyRatings.Of(copies, "db1", CopyPhase.Comparable, score: 1, round: null, isLate: true);
         Assert.Equal(result == ComparisonResult.Unavailable, rating.Veto is null);
     }
