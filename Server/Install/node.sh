@@ -208,6 +208,11 @@ enrol() {
   [ "${node%%.*}" = "$host" ] || printf 'Note: the host name of this machine is "%s", and it is now node "%s".\n' "$host" "$node"
 }
 
+# That happens when the package's own restart has failed, which rpm does not report.
+runs_replaced_program() {
+  readlink "/proc/$(systemctl show --property MainPID --value "$name")/exe" | grep -q ' (deleted)$'
+}
+
 start() {
   changed=no
   [ "$step" != enrol ] || changed=yes
@@ -217,9 +222,10 @@ start() {
     mv -f "$settings.new" "$settings"
     changed=yes
   fi
+  ! runs_replaced_program || changed=yes
   # Unlike "systemctl restart", this keeps VIPs and services.
   if [ "$changed" = yes ] && systemctl is-active --quiet "$name"; then
-    "$agent" restart || fail "The running agent still has its previous settings. Run: systemctl restart $name"
+    "$agent" restart || fail "The running agent still has its previous program or settings. Run: systemctl restart $name"
   fi
   systemctl enable --quiet --now "$name" ||
     fail "The agent is enrolled but did not start. See \"journalctl -u $name\", then run this again."

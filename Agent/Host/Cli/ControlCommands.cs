@@ -1,6 +1,8 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Host.Daemon.Succession;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -10,9 +12,13 @@ internal static class ControlCommands
 {
     private static readonly TimeSpan LongestRestart = TimeSpan.FromMinutes(1);
 
+    /// <summary>The longest timeout that a start or stop gets by default.</summary>
+    private static readonly TimeSpan LongestTransition = TimeSpan.FromMinutes(15);
+
     /// <summary>Returns when the new process has the place.</summary>
     public static async Task RestartAsync(string state, TimeProvider time, CancellationToken cancellation)
     {
+        await AwaitSettledGroupsAsync(state, time, cancellation);
         var before = ControlClient.Ask(state, new ControlRequest("restart")).Text;
         var began = time.GetTimestamp();
         while (!IsAnother(state, before))
@@ -30,20 +36,41 @@ internal static class ControlCommands
     public static async Task RestartAndWarnAsync(string state, TimeProvider time, CancellationToken cancellation)
     {
         await RestartAsync(state, time, cancellation);
-        foreach (var warning in WarningsOf(state).Where(warning => NodeWarning.CodeOf(warning) == NodeWarning.BadSetting))
+        var warnings = ReportOf(state)?.Warnings ?? [];
+        foreach (var warning in warnings.Where(warning => NodeWarning.CodeOf(warning) == NodeWarning.BadSetting))
             await Console.Error.WriteLineAsync("warning: " + NodeWarning.DetailOf(warning));
     }
 
-    private static IReadOnlyList<string> WarningsOf(string state)
+    /// <summary>The running agent keeps its place while it starts or stops a group, and the new process waits only a few seconds.</summary>
+    private static async Task AwaitSettledGroupsAsync(string state, TimeProvider time, CancellationToken cancellation)
+    {
+        var began = time.GetTimestamp();
+        var announced = new HashSet<string>(StringComparer.Ordinal);
+        while (UnsettledGroup(state) is { } group)
+        {
+            if (group.State == GroupState.Blocked)
+                throw new AgentException("The old process keeps running. " + StandIn.GroupIsBlocked(group));
+            if (time.GetElapsedTime(began) > LongestTransition)
+                throw new AgentException("The old process keeps running. " + StandIn.GroupIsBusy);
+            if (announced.Add(group.Group))
+                Terminal.Note($"The restart waits until {group.Group} has started or stopped on this node.");
+            await Task.Delay(TimeSpan.FromMilliseconds(500), time, cancellation);
+        }
+    }
+
+    private static GroupReport? UnsettledGroup(string state) =>
+        ReportOf(state)?.Groups.FirstOrDefault(group => group.State is GroupState.Starting or GroupState.Stopping or GroupState.Blocked);
+
+    /// <summary>Null: the agent gives none, which is no reason against a restart and does not undo one.</summary>
+    private static NodeReport? ReportOf(string state)
     {
         try
         {
-            var report = ControlClient.Ask(state, new ControlRequest("report")).Text!;
-            return JsonSerializer.Deserialize(report, ContractJson.Default.NodeReport)?.Warnings ?? [];
+            return JsonSerializer.Deserialize(ControlClient.Ask(state, new("report")).Text!, ContractJson.Default.NodeReport);
         }
         catch (AgentException)
         {
-            return []; // The restart has succeeded all the same, and status shows the warnings too.
+            return null;
         }
     }
 

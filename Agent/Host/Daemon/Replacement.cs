@@ -89,7 +89,7 @@ internal sealed class Replacement(
 
     // What the next process would find of such a group is not known.
     private string Unsettled() => board.Latest?.Groups.FirstOrDefault(g => g.State is GroupState.Blocked) is { } blocked
-        ? $"The group {blocked.Group} is blocked here: {blocked.Error}. Fix the cause first, then run cleanup."
+        ? StandIn.GroupIsBlocked(blocked)
         : StandIn.GroupIsBusy;
 
     public ControlResponse AskedForPlace(ControlRequest next)

@@ -111,6 +111,9 @@ public static class StandIn
     /// <summary>Waits for the end of the process that gave its place, where that is a child of this one.</summary>
     public static void Reap(int process) => new Thread(() => ProcessImage.Reap(process)) { Name = "reaper", IsBackground = true }.Start();
 
+    internal static string GroupIsBlocked(GroupReport group) =>
+        $"The group {group.Group} is blocked here: {group.Error}. Fix the cause first, then run cleanup.";
+
     private static bool Answers(string stateDirectory)
     {
         try
