@@ -40,6 +40,8 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
 
         if (FaultNames.UnknownPing(question.PingsLost, there.Head.Topology, draft ?? there.Head.Topology) is { } ping)
             return new(null, ping);
+        if (FaultNames.UnknownServer(question.ServersLost, there.Head.Topology, draft ?? there.Head.Topology) is { } server)
+            return new(null, server);
         return Answers.Ok(await PredictAsync(there, p => p.Answer(question, draft), cancellationToken));
     }
 

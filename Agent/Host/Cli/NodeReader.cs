@@ -83,6 +83,8 @@ internal sealed class NodeReader(string state, TimeProvider time) : IClusterRead
         var status = StatusWithEvents();
         if (FaultNames.UnknownNode(status.Topology, question) is { } unknown)
             throw Failure(unknown);
+        if (FaultNames.UnknownServer(question.ServersLost, status.Topology, status.Topology) is { } server)
+            throw Failure(server);
         var answer = new Prediction(status, status.Topology).Answer(question, null);
         return JsonSerializer.SerializeToNode(answer, ContractJson.Default.WhatIfAnswer)!;
     });

@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -37,6 +39,16 @@ internal static class FaultNames
         }
 
         return null;
+    }
+
+    /// <summary>The error for the first name that is no real server, now or afterwards; null: all are.</summary>
+    public static PortalError? UnknownServer(IReadOnlyList<string> lost, ClusterTopology now, ClusterTopology after)
+    {
+        var known = ServiceServer.All(now).Concat(ServiceServer.All(after)).Select(one => one.Name).Distinct(StringComparer.Ordinal);
+        if (lost.Count == 0 || lost.Except(known, StringComparer.Ordinal).ToList() is not [var unknown, ..])
+            return null;
+        return Invalid($"/serversLost/{lost.Index().First(one => one.Item == unknown).Index}", "unknown-server",
+            $"The cluster has no real server \"{unknown}\". It has: {ActionPlanner.Some(known)}.");
     }
 
     private static PortalError Invalid(string pointer, string code, Sentence message) =>

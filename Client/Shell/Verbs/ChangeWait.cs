@@ -31,7 +31,9 @@ internal sealed class ChangeWait(SavedChange saved, TopologyPlan plan, CommandWa
             throw new CliException(ExitCode.Failed, $"{Observed} {Stays}");
         var verdict = await JudgeAsync();
         saved.RememberFile(); // the revision stays, even if it misses its purpose
-        if (!before.IsObserved)
+        if (before.IsObserved)
+            Terminal.Note("Note: " + Observed);
+        else
             await UntilReachedAsync(new(before, plan, saved.Revision) { Named = named }, read);
 
         // A member that was silent has returned or left by now, and the change may have been undone meanwhile.

@@ -100,6 +100,7 @@ internal static class CommandRows
         Read("status", 0, "\nservice http on 10.88.0.50 port 80: 1 of 1 real servers up\n"),
         Read("get services", 0, "\nhttp 10.88.0.50 80 1 1 0\n"),
         Read("get real-servers", 0, "\nhttp 10.88.0.4:80 false up true"),
+        new("preview --lose-server http/10.88.0.4", 4, "no real server .*It has: http/10.88.0.4:80"),
         new("connections http --client me", 4, "must be an IP address"),
         new("add service 81 --server 10.88.0.4 --dry-run", 0, "/virtualServices/tcp-81"),
         new("add server 10.88.0.3 --dry-run", 0, "10.88.0.3"),
