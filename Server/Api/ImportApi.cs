@@ -22,7 +22,8 @@ public static class ImportApi
             .Accepts<ImportRequest>("application/json", "multipart/form-data").DisableAntiforgery()
             .WithMetadata(new BodyExample(Examples.Import), new GivesETag(), new RequestSizeLimitAttribute(MaxBodyBytes));
 
-    private static async Task<Results<Ok<ImportReport>, Created<ClusterInfo>, ProblemHttpResult>> Import(HttpContext http, ImportService imports, bool dryRun = false)
+    private static async Task<Results<Ok<ImportReport>, Created<ClusterInfo>, ProblemHttpResult>> Import(
+        HttpContext http, ImportService imports, bool dryRun = false, bool brief = false)
     {
         ImportRequest? request;
         try
@@ -39,7 +40,9 @@ public static class ImportApi
         if (dryRun)
         {
             var preview = await imports.PreviewAsync(http.Actor(), request, http.RequestAborted);
-            return preview.Error is { } refused ? Problems.Of(refused) : TypedResults.Ok(preview.Value);
+            if (preview.Error is { } refused)
+                return Problems.Of(refused);
+            return TypedResults.Ok(brief ? ImportText.Brief(preview.Value!) : preview.Value);
         }
 
         var created = await imports.ImportAsync(http.Actor(), request, http.RequestAborted);

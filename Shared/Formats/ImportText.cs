@@ -20,6 +20,14 @@ public static class ImportText
         return [.. Groups(report), .. Findings(report)];
     }
 
+    /// <summary>Only what the text of a report needs. Its questions depend on the names of all files.</summary>
+    public static ImportReport Brief(ImportReport report)
+    {
+        var named = new HashSet<string>(StringComparer.Ordinal);
+        var lines = report.Lines.Where(line => line.Outcome is ImportOutcome.Warning or ImportOutcome.Error || named.Add(line.File));
+        return report with { Lines = [.. lines] };
+    }
+
     public static IEnumerable<string> Groups(ImportReport report) => report.Topology is { } topology ? GroupOutline.Lines(topology) : [];
 
     public static IEnumerable<string> Findings(ImportReport report) =>

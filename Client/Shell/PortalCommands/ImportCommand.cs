@@ -59,7 +59,8 @@ internal static class ImportCommand
     private static async Task ImportAsync(Session session, bool isDryRun, ImportRequest request)
     {
         var body = CliJson.Write(request);
-        var preview = await session.Portal.PostAsync("import?dryRun=true", body);
+        var printsAllLines = isDryRun && !session.Printer.IsTable;
+        var preview = await session.Portal.PostAsync(printsAllLines ? "import?dryRun=true" : "import?dryRun=true&brief=true", body);
         var report = CliJson.Read<ImportReport>(preview);
         if (isDryRun)
             session.Printer.Print(preview, () => ImportText.Groups(report));

@@ -36,6 +36,7 @@ public sealed class OperationDetails : IOperationFilter
         ["agent"] = "The id that the agent received at enrolment.",
         ["notBefore"] = "List only events from this time on (RFC 3339). A stream uses Last-Event-ID instead.",
         ["at"] = "Return the state at this past time (RFC 3339).",
+        ["brief"] = "With dryRun=true, list only the lines with a warning or an error, and the first other line of each file.",
         ["dryRun"] = "Change nothing, and return what would happen instead: for a change or an action, a TopologyPlan.",
         ["trial"] = "Roll the change out node by node, and roll it back if it causes a failure.",
         ["allow"] = "The worst effect that you accept: none, interruption (restarts and moves) or stop. "

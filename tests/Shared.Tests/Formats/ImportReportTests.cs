@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats;
 using static ClusterPortal.Shared.Tests.Formats.Imports;
 
 namespace ClusterPortal.Shared.Tests.Formats;
@@ -16,6 +17,23 @@ public class ImportReportTests
         var report = Read(("ha.cf", HaCf), ("haresources", "lb1 192.0.2.9 /opt/a/mounts"), (name, "#!/bin/sh\nmount -a"));
         Assert.Equal(found, report.Created().Groups[0].Resources[1].MonitorIntervalMs == 0);
         Assert.Equal(!found, report.Notes.Any(note => note.Word == "scripts-unseen"));
+    }
+
+    [Theory]
+    [InlineData("lb1 192.0.2.9 /opt/a/mounts")]
+    [InlineData("lb1 192.0.2.999\nlb9 192.0.2.9")]
+    [InlineData("")]
+    public void A_brief_report_is_printed_like_the_whole_one(string resources)
+    {
+        var whole = Read(("lb1/ha.cf", HaCf + "frobnicate 3\nuse_logd yes"), ("lb1/haresources", resources));
+
+        var brief = ImportText.Brief(whole);
+
+        Assert.Equal(ImportText.Summary(whole), ImportText.Summary(brief));
+        Assert.Equal(whole.Lines.Where(IsError), brief.Lines.Where(IsError));
+        Assert.True(brief.Lines.Count < whole.Lines.Count);
+
+        static bool IsError(ImportLine line) => line.Outcome == ImportOutcome.Error;
     }
 
     [Fact]
