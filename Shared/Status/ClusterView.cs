@@ -241,6 +241,10 @@ public sealed class ClusterView
     public ServerHealth HealthOn(IReadOnlyCollection<string> nodes, string service) =>
         new(ChecksOf(service).Where(found => nodes.Contains(found.Node, StringComparer.Ordinal)).Select(found => found.Check));
 
+    public IEnumerable<(string Node, CheckReport Check)> ChecksOf(string service) =>
+        (_checks ??= Reports.SelectMany(r => r.Checks, (r, check) => (r.Node, Check: check))
+            .ToLookup(found => found.Check.Service, StringComparer.Ordinal))[service];
+
     /// <summary>The time of an event on the portal's clock. A difference of under 2 s may be only the delay of a report.</summary>
     /// <param name="node">Whose clock gave it; null: any member's.</param>
     public DateTimeOffset OnPortalClock(string? node, DateTimeOffset at) =>
@@ -260,10 +264,6 @@ public sealed class ClusterView
     private NodeStatus Interpreted(NodeStatus node) => node.Report!.HasWatch()
         ? node with { Report = IsObserved ? node.Report!.WithWatchedGroups() : node.Report!.WithoutWatch() }
         : node;
-
-    private IEnumerable<(string Node, CheckReport Check)> ChecksOf(string service) =>
-        (_checks ??= Reports.SelectMany(r => r.Checks, (r, check) => (r.Node, Check: check))
-            .ToLookup(found => found.Check.Service, StringComparer.Ordinal))[service];
 
     /// <summary>A node lists all VIPs of its revision.</summary>
     private IEnumerable<string> PendingAddressesOf(GroupView group)

@@ -65,11 +65,17 @@ internal sealed class DraftNeeds
 
     private static IEnumerable<DraftServer> Servers(ClusterTopology before, ClusterTopology draft, string node)
     {
+        var texts = new Dictionary<HealthCheck, string>(ReferenceEqualityComparer.Instance); // most servers share their service's check
         var known = Checked(before, node).Select(Key).ToHashSet();
         return Checked(draft, node).Where(server => !known.Contains(Key(server)));
 
-        static (string, IpvsProtocol, string) Key(DraftServer one) => (IpvsCompiler.ServerName(one.Service, one.Server),
-            one.Service.Protocol, JsonSerializer.Serialize(one.Server.Check ?? one.Service.Check, ContractJson.Default.HealthCheck));
+        (string, IpvsProtocol, string) Key(DraftServer one)
+        {
+            var check = one.Server.Check ?? one.Service.Check;
+            if (!texts.ContainsKey(check))
+                texts[check] = JsonSerializer.Serialize(check, ContractJson.Default.HealthCheck);
+            return (IpvsCompiler.ServerName(one.Service, one.Server), one.Service.Protocol, texts[check]);
+        }
     }
 
     private static IEnumerable<DraftServer> Checked(ClusterTopology topology, string node)

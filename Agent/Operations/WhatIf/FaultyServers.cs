@@ -24,9 +24,9 @@ internal sealed class FaultyServers(ClusterView view, VirtualService service)
     /// <summary>The servers that fail the self-test of the owner, and that the next director cannot test before it has the VIP.</summary>
     public List<string> UnknownTo(string next, string owner, VirtualService afterwards)
     {
-        var failed = (view.ReportOf(owner)?.Checks ?? []).Where(check => check.Service == service.Name && check.FailsSelfTest == true);
+        var failed = view.ChecksOf(service.Name).Where(found => found.Node == owner && found.Check.FailsSelfTest == true);
         var taking = view.HealthOn(next, service.Name).Taking(afterwards).Select(NameOf);
-        return [.. failed.Select(check => check.RealServer).Intersect(taking, StringComparer.Ordinal)];
+        return [.. failed.Select(found => found.Check.RealServer).Intersect(taking, StringComparer.Ordinal)];
     }
 
     private HashSet<string> StalledEndpoints() => view.Reports.SelectMany(report => report.Traffic ?? [])

@@ -8,7 +8,7 @@ namespace ClusterPortal.Client.Shell.Output;
 internal sealed class Printer(string format)
 {
     private static readonly JsonSerializerOptions OneLine = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-    private static readonly JsonSerializerOptions Indented = new(OneLine) { WriteIndented = true };
+    private static readonly JsonWriterOptions Indented = new() { Encoder = OneLine.Encoder, Indented = true };
 
     public bool IsTable => format == "table";
 
@@ -17,9 +17,21 @@ internal sealed class Printer(string format)
     /// <param name="table">The same result for people.</param>
     public void Print(JsonNode document, Func<IEnumerable<string>> table) => Terminal.Lines(IsTable ? table() : Lines(document));
 
-    public IEnumerable<string> Lines(JsonNode document) => IsJson ? document.ToJsonString(Indented).Split('\n') : YamlText.Lines(document);
+    public IEnumerable<string> Lines(JsonNode document) => IsJson ? JsonLines(document) : YamlText.Lines(document);
 
     /// <summary>One of many results: a line of JSON, or a YAML document.</summary>
     public void PrintNext(JsonNode document, Func<IEnumerable<string>> table) =>
         Terminal.Lines(IsTable ? table() : IsJson ? [document.ToJsonString(OneLine)] : YamlText.Lines(document).Prepend("---"));
+
+    /// <summary>One at a time, because the status of a large cluster has half a million.</summary>
+    private static IEnumerable<string> JsonLines(JsonNode document)
+    {
+        using var text = new MemoryStream();
+        using (var writer = new Utf8JsonWriter(text, Indented))
+            document.WriteTo(writer);
+        text.Position = 0;
+        using var reader = new StreamReader(text);
+        while (reader.ReadLine() is { } line)
+            yield return line;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -41,7 +42,17 @@ internal static partial class Terminal
 
     public static void Line(string text) => Lines([text]);
 
-    public static void Lines(IEnumerable<string> lines) => Write(string.Concat(lines.Select(line => Safe(line) + "\n")));
+    public static void Lines(IEnumerable<string> lines)
+    {
+        var text = new ArrayBufferWriter<byte>();
+        foreach (var line in lines)
+        {
+            Encoding.UTF8.GetBytes(Safe(line), text);
+            text.Write("\n"u8);
+        }
+
+        Write(text.WrittenSpan);
+    }
 
     /// <summary>Sends all that the work prints to standard error, so that a document in JSON or YAML can follow alone.</summary>
     public static async Task<T> AsNotesAsync<T>(Func<Task<T>> work)
@@ -79,21 +90,21 @@ internal static partial class Terminal
         }
     }
 
-    public static void ClearScreen() => Write("\e[H\e[2J");
+    public static void ClearScreen() => Write("\e[H\e[2J"u8);
 
     /// <summary>Escapes control characters in a form that also means the same character in JSON and in quoted YAML.</summary>
-    public static string Safe(string text) => !text.Any(IsUnsafe) ? text
+    public static string Safe(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~') ? text
         : string.Concat(text.Select(c => IsUnsafe(c) ? string.Create(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}") : c.ToString()));
 
     // Also line separators, bidirectional overrides and what YAML does not allow.
     private static bool IsUnsafe(char c) =>
         (char.IsControl(c) && c != '\t') || (int)c is (>= 0x2028 and <= 0x202e) or (>= 0x2066 and <= 0x2069) or 0xfeff or >= 0xfffe;
 
-    private static void Write(string text)
+    private static void Write(ReadOnlySpan<byte> text)
     {
         try
         {
-            _out.Write(Encoding.UTF8.GetBytes(text));
+            _out.Write(text);
         }
         catch (IOException e)
         {

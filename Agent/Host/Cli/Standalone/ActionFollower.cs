@@ -28,7 +28,7 @@ internal sealed class ActionFollower(string state, string node, HostedAction act
     /// <param name="waits">The command will follow it to its end.</param>
     public async Task<ActionProgress> StartAsync(bool waits)
     {
-        var json = JsonSerializer.Serialize(action, ActionJson.Default.HostedAction);
+        var json = NestedJson.Text(action, ActionJson.Default.HostedAction);
         if (!ActionDriver.Hosts(action.Request) || !TryAsk(_request with { Command = json }))
             HostHere(action with { IsAtOnce = !waits });
         while (Read() is { HasBegun: false, IsOver: false })

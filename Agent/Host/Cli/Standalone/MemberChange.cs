@@ -36,7 +36,7 @@ internal sealed class MemberChange
         _held = held;
         _members = members;
         (Draft, _warnings) = TopologyInput.Check(given, held.Topology, source);
-        _commit = new(held, members);
+        _commit = new(held, members, withTables: held.Differs(Draft));
     }
 
     public ClusterTopology Draft { get; }
@@ -115,10 +115,10 @@ internal sealed class MemberChange
     /// <summary>Null: the change has nothing to lose.</summary>
     private RolloutFollower? RolloutOf(RevisionEnvelope next, TopologyPlan plan, WatchTerms watch)
     {
-        var before = ClusterView.Of(Before);
+        var before = ClusterView.Of(RelayedReport.InEach(Before));
         if (!watch.IsTrial && !new ServiceWatch(before, plan, next.Number).IsNeeded)
             return null;
-        var start = RolloutStart.Of(next, _held.Topology, Before, plan, action: null);
+        var start = RolloutStart.Of(next, _held.Topology, before.Status, plan, action: null);
         return new(watch.State, start with { IsFinal = watch.IsFinal, IsTrial = watch.IsTrial }, watch.Time)
         {
             MayCutOff = new TopologyDelta(_held.Topology, Draft).Readdressed().Any(before.IsReporting),

@@ -16,6 +16,9 @@ internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelo
 
     public ClusterTopology Topology => field ??= CanonicalJson.ReadStored(revision.Document);
 
+    /// <value>The revision's own document may be in the form of an earlier release.</value>
+    private string CanonicalDocument => field ??= CanonicalJson.Write(Topology);
+
     public static JoinSecret ForNew(ClusterTopology topology)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -50,6 +53,8 @@ internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelo
         var (key, ring, held) = JoinSecretText.Parse(text);
         return new(key, ring, held);
     }
+
+    public bool Differs(ClusterTopology draft) => CanonicalJson.Write(draft) != CanonicalDocument;
 
     public string Write() => JoinSecretText.Write(signingKey, keys, revision);
 

@@ -19,11 +19,12 @@ internal sealed class MemberCommit
     private readonly MemberEdit _edit;
     private readonly bool _agree;
 
-    public MemberCommit(JoinSecret held, Members members)
+    /// <param name="withTables">A plan will be made from <see cref="Status"/>, and needs even the largest tables.</param>
+    public MemberCommit(JoinSecret held, Members members, bool withTables = false)
     {
         (_held, _members) = (held, members);
         var names = held.Topology.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal).ToList();
-        _present = members.Survey(names);
+        _present = members.Survey(names, held.Revision, withTables);
         _absent = names.FindAll(name => !_present.Exists(member => member.Name == name));
         _agree = _present.TrueForAll(member => member.Revision.Hash == held.Revision.Hash);
         _edit = new(held.Revision, held.Topology, _present.ConvertAll(m => m.Name), _present.ConvertAll(m => m.Report.Membership));
@@ -41,7 +42,7 @@ internal sealed class MemberCommit
     private bool IsSettled =>
         _agree && !Reports.SelectMany(r => r.Warnings).Any(w => NodeWarning.CodeOf(w) == NodeWarning.RevisionReplaced);
 
-    public bool IsNeededFor(ClusterTopology draft) => !IsSettled || CanonicalJson.Write(draft) != CanonicalJson.Write(_held.Topology);
+    public bool IsNeededFor(ClusterTopology draft) => !IsSettled || _held.Differs(draft);
 
     /// <summary>The cluster as the members have just reported it. At least one must have answered.</summary>
     public ClusterStatus Status() => _members.WithEvents(MemberStatus.Of(Secrets.Hide(_held.Topology), Reports).WithoutWatch());

@@ -13,10 +13,12 @@ internal sealed class RolloutDeputy(Members members, string driver, string self,
 {
     private static readonly TimeSpan AskEvery = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Gives the rollout to the first other member that takes it.</summary>
+    /// <summary>Gives the rollout to the first other member that takes it. One that is too large for the relay has no deputy.</summary>
     /// <param name="json">The same start, as the driver has got it.</param>
     public static void Appoint(Members members, string driver, RolloutStart start, string json)
     {
+        if (json.Length > RelayAnswer.LongestJson)
+            return;
         var staying = CanonicalJson.ReadStored(start.Changed!).Nodes.Select(node => node.Name).Where(node => node != driver);
         var reporting = start.ReadStatus().Nodes.Where(node => node.Connected).Select(node => node.Name);
         var command = new AgentCommand(Guid.Empty, RolloutDriver.Verb, Target: start.Hash) { Peers = [driver], Rollout = json };

@@ -28,7 +28,7 @@ internal sealed class RolloutFollower(StateDirectory state, RolloutStart start, 
     /// <summary>Called before the commit, so that no revision is ever unwatched. The watch outlasts this process.</summary>
     public void Start()
     {
-        var json = JsonSerializer.Serialize(start, RolloutJson.Default.RolloutStart);
+        var json = NestedJson.Text(start, RolloutJson.Default.RolloutStart);
         if (!TryAsk(_request with { Step = RolloutDriver.StartStep, Command = json }))
             throw new AgentException("Nothing was changed, because this node's agent did not begin to watch the change. Try again.");
         RolloutDeputy.Appoint(Members.ThroughAgent(state.Path), state.ReadIdentity()!.Node, start, json);

@@ -12,18 +12,10 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 /// </summary>
 internal sealed class ClusterCommands(StatusReporter status, NodeCommands commands, RelayClient relay)
 {
-    /// <summary>A larger table would not pass through the relay in time.</summary>
-    private const int MostServers = 2_000;
-
     private static readonly AgentCommand AskForReport = new(Guid.Empty, Members.ReportVerb);
 
     /// <summary>For another member's <see cref="Survey"/>.</summary>
-    public RelayAnswer Report()
-    {
-        var own = status.Report();
-        return new(new(Ok: true),
-            own.Checks.Count <= MostServers ? own : own with { Table = new() { SyncUnheard = own.Table.SyncUnheard }, Checks = [] });
-    }
+    public RelayAnswer Report() => new(new(Ok: true), RelayedReport.Of(status.Report()));
 
     public PeerReports Survey() => status.Survey(relay);
 
@@ -34,7 +26,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
             return new ControlResponse(false, Error: "This node has no topology yet.");
         var peers = status.Survey(relay, skipped);
         var now = new MemberReports(CanonicalJson.Write(Secrets.Hide(topology)), status.Report(), peers.Reports);
-        return new ControlResponse(true, JsonSerializer.Serialize(now, RelayJson.Default.MemberReports));
+        return new ControlResponse(true, NestedJson.Text(now, RelayJson.Default.MemberReports));
     }
 
     /// <summary>Heartbeats carry a move to the coordinator. It is asked only to tell the operator if the move must wait.</summary>

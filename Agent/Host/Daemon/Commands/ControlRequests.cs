@@ -43,7 +43,7 @@ internal sealed class ControlRequests(
             Portal = portal,
             Handovers = handovers.Judge(peers.ViewFrom(own, topology))?.Status.Problems,
         };
-        return new(Ok: true, JsonSerializer.Serialize(reports, RelayJson.Default.MemberReports));
+        return new(Ok: true, NestedJson.Text(reports, RelayJson.Default.MemberReports));
     }
 
     /// <param name="askPeers">Adds the cluster's verdict and problems.</param>

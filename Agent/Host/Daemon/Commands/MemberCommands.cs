@@ -22,9 +22,18 @@ internal sealed class MemberCommands(
     private volatile Task<List<NodeEvent>>? _reading;
 
     /// <summary>If the command has a target, the earlier revision whose hash starts with it.</summary>
-    public RelayAnswer Held(AgentCommand command) => Refusal() ?? (command.Target is { } hash
-        ? new RelayAnswer(new(Ok: true)) { Revision = state.Standalone.Find(hash) }
-        : new(new(Ok: true), status.Report()) { Revision = memory.Revision });
+    /// <seealso cref="Members.Survey"/>
+    public RelayAnswer Held(AgentCommand command)
+    {
+        if (Refusal() is { } refusal)
+            return refusal;
+        if (command.Target is { } hash)
+            return new(new(Ok: true)) { Revision = state.Standalone.Find(hash) };
+        var report = command.Step == Members.BriefStep ? RelayedReport.Of(status.Report()) : status.Report();
+        var held = memory.Revision;
+        var isKnown = held is not null && held.Hash == command.Revision?.Hash;
+        return new(new(Ok: true), report) { Revision = isKnown ? held! with { Document = "" } : held };
+    }
 
     public RelayAnswer Events(int count) => Read(latest => latest.Where(e => !FactEvent.IsFact(e.Kind)).Take(count));
 
@@ -67,7 +76,7 @@ internal sealed class MemberCommands(
         var answers = relay.Ask(request.Peers.Where(node => node != self), command);
         if (own is not null)
             answers[self] = own.GetAwaiter().GetResult();
-        return new ControlResponse(true, JsonSerializer.Serialize(answers, RelayJson.Default.DictionaryStringRelayAnswer));
+        return new ControlResponse(true, NestedJson.Text(answers, RelayJson.Default.DictionaryStringRelayAnswer));
     }
 
     /// <summary>The oldest event tells how far back the answer is complete.</summary>

@@ -14,6 +14,9 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
     public const string StoreVerb = "store-revision";
     public const string ReportVerb = "report";
 
+    /// <summary>Asks for a <see cref="RelayedReport"/> with the held revision.</summary>
+    public const string BriefStep = "brief";
+
     /// <summary>The few latest events, and as many as a user may ask for.</summary>
     public const string EventsVerb = "events", HistoryVerb = "event-history";
 
@@ -25,19 +28,28 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
 
     public static Members ThroughAgent(string stateDirectory) => new((nodes, command) =>
     {
-        var json = JsonSerializer.Serialize(command, RelayJson.Default.AgentCommand);
+        var json = NestedJson.Text(command, RelayJson.Default.AgentCommand);
         var answer = ControlClient.Ask(stateDirectory, new ControlRequest(AskVerb) { Peers = nodes, Command = json });
         return JsonSerializer.Deserialize(answer.Text!, RelayJson.Default.DictionaryStringRelayAnswer)!;
     });
 
     /// <summary>Those that answer, by name.</summary>
+    /// <param name="known">A member that holds this revision does not send its document.</param>
+    /// <param name="withTables">The reports are whole, also the very large ones.</param>
     /// <exception cref="AgentException">One refuses, as after its adoption by a portal.</exception>
-    public List<Member> Survey(IEnumerable<string> nodes) =>
-    [
-        .. ask([.. nodes], new(Guid.Empty, HeldVerb)).OrderBy(answer => answer.Key, StringComparer.Ordinal).Select(answer =>
-            answer.Value is { Revision: { } revision, Report: { } report } ? new Member(answer.Key, revision, report)
-            : throw new AgentException($"Nothing was changed. {answer.Key} says: {answer.Value.Result.Error}")),
-    ];
+    public List<Member> Survey(IEnumerable<string> nodes, RevisionEnvelope? known = null, bool withTables = false)
+    {
+        var question = new AgentCommand(Guid.Empty, HeldVerb)
+        {
+            Step = withTables ? null : BriefStep,
+            Revision = known is null ? null : known with { Document = "" },
+        };
+        return [.. ask([.. nodes], question).OrderBy(answer => answer.Key, StringComparer.Ordinal).Select(answer =>
+            answer.Value is { Revision: { } revision, Report: { } report } ? new Member(answer.Key, Whole(revision), report)
+            : throw new AgentException($"Nothing was changed. {answer.Key} says: {answer.Value.Result.Error}"))];
+
+        RevisionEnvelope Whole(RevisionEnvelope held) => held.Hash == known?.Hash ? held with { Document = known.Document } : held;
+    }
 
     public List<NodeReport> Reports(IReadOnlyList<string> nodes) =>
         [.. ask(nodes, new(Guid.Empty, ReportVerb)).Values.Select(answer => answer.Report).OfType<NodeReport>()];

@@ -10,8 +10,11 @@ namespace ClusterPortal.Agent.Host.Peers.Relay;
 /// <param name="Report">For the verb <c>report</c>.</param>
 internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = null)
 {
+    /// <summary>Of a command or an answer, before its compression.</summary>
+    public const int LongestJson = 16 * 1024 * 1024;
+
     /// <summary>Commands and answers are encrypted, because a report quotes the output of resource programs.</summary>
-    public static ParcelSeal Seal { get; } = new("clusterportal relay", longest: 16 * 1024 * 1024);
+    public static ParcelSeal Seal { get; } = new("clusterportal relay", LongestJson);
 
     /// <value>For the verb <c>held-revision</c>.</value>
     public RevisionEnvelope? Revision { get; init; }

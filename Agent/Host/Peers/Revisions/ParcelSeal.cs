@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Peers.Revisions;
@@ -26,7 +27,7 @@ internal sealed class ParcelSeal(string purpose, int longest)
             return null;
         using var packed = new MemoryStream();
         using (var compressor = new BrotliStream(packed, CompressionLevel.Optimal))
-            JsonSerializer.Serialize(compressor, value, type);
+            compressor.Write(NestedJson.Bytes(value, type).WrittenSpan);
         var clear = packed.ToArray();
         var bytes = new byte[HeaderLength + clear.Length];
         bytes[0] = ring.SendWith;

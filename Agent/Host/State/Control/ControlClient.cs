@@ -30,7 +30,7 @@ public static class ControlClient
         try
         {
             // Before connecting: the agent serves one connection at a time, and drops a client that is silent for 5 s.
-            byte[] question = [.. JsonSerializer.SerializeToUtf8Bytes(request, ControlJson.Default.ControlRequest), (byte)'\n'];
+            var question = NestedJson.Line(request, ControlJson.Default.ControlRequest);
             using var socket = ControlPaths.Connect(path);
             socket.Send(question);
             using var stream = new NetworkStream(socket);

@@ -1,7 +1,5 @@
-using System.Buffers;
 using System.Net.Sockets;
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Platform.Errors;
 
@@ -12,9 +10,6 @@ public sealed class ControlServer : IDisposable
 {
     private const int LongestRequest = 32 * 1024 * 1024; // it can hold a revision
     private const int Timeout = 5_000;
-
-    /// <summary>Most answers carry JSON as text. The default encoder would write six bytes for each of its quotes.</summary>
-    private static readonly JsonWriterOptions ShortEscapes = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly string _path;
@@ -112,11 +107,7 @@ public sealed class ControlServer : IDisposable
             _listener.Dispose();
         try
         {
-            var line = new ArrayBufferWriter<byte>();
-            using (var writer = new Utf8JsonWriter(line, ShortEscapes))
-                JsonSerializer.Serialize(writer, answer, ControlJson.Default.ControlResponse);
-            line.Write("\n"u8);
-            stream.Write(line.WrittenSpan);
+            stream.Write(NestedJson.Line(answer, ControlJson.Default.ControlResponse));
         }
         finally
         {
@@ -124,7 +115,7 @@ public sealed class ControlServer : IDisposable
         }
     }
 
-    private ControlResponse Answer(string line)
+    private ControlResponse Answer(ReadOnlySpan<byte> line)
     {
         try
         {
@@ -143,19 +134,19 @@ public sealed class ControlServer : IDisposable
         }
     }
 
-    private static string ReadLine(NetworkStream stream)
+    private static ReadOnlySpan<byte> ReadLine(NetworkStream stream)
     {
         var buffer = new byte[4096];
         var length = 0;
         for (int n; length < buffer.Length && (n = stream.Read(buffer.AsSpan(length))) > 0;)
         {
             if (buffer.AsSpan(length, n).IndexOf((byte)'\n') is >= 0 and var end)
-                return Encoding.UTF8.GetString(buffer, 0, length + end);
+                return buffer.AsSpan(0, length + end);
             length += n;
             if (length == buffer.Length && length < LongestRequest)
                 Array.Resize(ref buffer, length * 2);
         }
 
-        return "";
+        return [];
     }
 }
