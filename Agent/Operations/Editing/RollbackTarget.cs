@@ -16,7 +16,8 @@ internal static class RollbackTarget
     {
         var kept = WorkInProgress.Keep(old, current);
         var now = CanonicalJson.Write(current);
-        return CanonicalJson.Write(kept) == now && CanonicalJson.Write(WorkInProgress.Keep(previous, current)) == now ? old : kept;
+        var followsWork = CanonicalJson.Write(previous) != now && CanonicalJson.Write(WorkInProgress.Keep(previous, current)) == now;
+        return followsWork && CanonicalJson.Write(kept) == now ? old : kept;
     }
 
     /// <summary>The nodes that the rollback returns to service, and the work that goes on although the old revision lacks it.</summary>
