@@ -31,6 +31,7 @@ public sealed class ServiceWatch
     private readonly long _revision;
     private readonly HashSet<string> _known;
     private readonly List<ExpectedAnswer> _expected = [];
+    private readonly EditedGroups _edited;
     private HarmBaseline? _baseline;
     private AnswerWatch? _answers;
     private HarmWatch? _watch;
@@ -44,6 +45,7 @@ public sealed class ServiceWatch
     {
         (_before, _plan, _revision) = (before.WithoutWatch, plan, revision);
         _known = new(_before.Problems.Select(KeyOf), StringComparer.Ordinal);
+        _edited = new(_before, plan);
     }
 
     /// <value>The change is to end an outage, so its checks get the time to pass again.</value>
@@ -125,7 +127,8 @@ public sealed class ServiceWatch
         var judge = new Harm(baseline, ScopeOf(now, age), now);
         _findings = judge.Findings();
         var losses = _findings.FindAll(finding => finding.Loss == Loss.Service);
-        if (_watch.WellSince is not null && losses.Exists(loss => loss.FollowsFailure))
+        var hasCrashed = _edited.HasNewFailure(now, Kept);
+        if (_watch.WellSince is not null && (hasCrashed || losses.Exists(loss => loss.FollowsFailure)))
             _relapses++;
         _watch.Note(judge, losses, now, age);
 
@@ -133,16 +136,12 @@ public sealed class ServiceWatch
         var grace = IsRepair ? LongestRepair : SettlingTimes.Grace(topology, _plan, baseline.Kept.DownIn(now));
         if (keepsDying || _watch.HasLasted(grace))
             return ServiceResult.Lost;
-        if (now.Reports.Any(StartsEditedGroup))
+        if (hasCrashed || _edited.AreStarting(now))
             _startingAt = age;
         var quiet = SettlingTimes.Quiet(topology, _plan);
         var isQuiet = age - _watch.WellSince >= quiet && age - _startingAt >= quiet;
         return isQuiet && _watch.Missing is null ? ServiceResult.Confirmed : null;
     }
-
-    /// <summary>An appended resource starts while all is well, and its first monitor comes later. Retries could last for ever.</summary>
-    private bool StartsEditedGroup(NodeReport report) => report.Groups.Any(group => group is { State: GroupState.Starting, FailCount: 0 }
-        && _plan.Changes.Any(change => change.Pointer.Split('/') is [_, "groups", var name, "resources", ..] && name == group.Group));
 
     /// <summary>One stage with all nodes and groups. The watch may have begun late, so the agents' uptimes tell the stage's age.</summary>
     private HarmScope ScopeOf(ClusterView now, TimeSpan age)

@@ -23,6 +23,8 @@ internal sealed class ServedParts
     public List<GroupView> DownIn(ClusterView view) =>
         [.. view.Groups.Where(group => group.IsWanted && PartsOf(group.Enabled.Resources).Except(Running(group)).Any(_parts.Contains))];
 
+    public bool HasPartOf(GroupView group) => PartsOf(group.Enabled.Resources).Any(_parts.Contains);
+
     /// <summary>The problem is an outage of one of the virtual services or VIPs.</summary>
     public bool IsHitBy(ClusterProblem problem) => ClientOutcome.IsOutage(problem)
         && _parts.Contains(problem.SubjectKind == SubjectKind.Service

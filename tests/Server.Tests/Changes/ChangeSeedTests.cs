@@ -83,6 +83,14 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     public void A_patch_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.FailureOfPatch(seed, log: null, _exemptions));
 
     [Theory]
+    [InlineData(326)] // an edited program dies before each monitor, and restarts between two looks
+    [InlineData(375)] // a move away from a node in maintenance
+    [InlineData(554)] // the copies of an edited clone keep dying
+    [InlineData(1104)] // an appended program dies before each monitor
+    [InlineData(1607)] // a rollback after a revision that changed nothing
+    public void A_script_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.FailureOfScript(seed, log: null, _exemptions));
+
+    [Theory]
     [MemberData(nameof(Mutants))]
     [Trait("Suite", "extended")]
     public void Random_runs_catch_a_fault_that_is_put_back(string mutant)
