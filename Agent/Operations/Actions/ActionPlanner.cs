@@ -9,8 +9,6 @@ namespace ClusterPortal.Agent.Operations.Actions;
 /// <summary>Makes of a request what is to be done, from how the cluster stands. Changes nothing.</summary>
 internal sealed class ActionPlanner(OperationRequest request, ClusterStatus status)
 {
-    private const int MostNamed = 20;
-
     private static readonly TimeSpan FencingBegins = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ChecksTake = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ConnectionsEnd = TimeSpan.FromHours(24);
@@ -47,9 +45,11 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             .Select(one => one.Service.Name).Distinct(StringComparer.Ordinal).ToList();
         if (services.Count == 0)
             return null;
-        return $"In standby, {node} still gets connections as a real server of {Some(services)}. "
+        return $"In standby, {node} still gets connections as a real server of {NameList.Of(services)}. "
             + $"Before a reboot, use out-of-service.";
     }
+
+    private string ServiceNames => NameList.Of(status.Topology.VirtualServices.Select(service => service.Name));
 
     public Answer<ActionPlan> Plan()
     {
@@ -99,21 +99,19 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     private Answer<ActionPlan> ForGroup(Func<string, Answer<ActionPlan>> plan) =>
         request.Group is not { } group ? Missing("/group", $"Specify a group.")
         : status.Topology.Groups.All(g => g.Name != group) ? Invalid("/group", "unknown-group",
-            $"There is no group \"{group}\". The cluster has: {Some(status.Topology.Groups.Select(g => g.Name))}.")
+            $"There is no group \"{group}\". The cluster has: {NameList.Of(status.Topology.Groups.Select(g => g.Name))}.")
         : plan(group);
 
     private Answer<ActionPlan> ForService(Func<VirtualService, Answer<ActionPlan>> plan) =>
         request.Service is not { } name ? Missing("/service",
-            $"Specify a virtual service. The cluster has: {Some(status.Topology.VirtualServices.Select(s => s.Name))}.")
+            $"Specify a virtual service. The cluster has: {ServiceNames}.")
         : status.Topology.VirtualServices.FirstOrDefault(s => s.Name == name) is not { } service ? Invalid("/service", "unknown-service",
-            $"There is no virtual service \"{name}\". The cluster has: {Some(status.Topology.VirtualServices.Select(s => s.Name))}.")
+            $"There is no virtual service \"{name}\". The cluster has: {ServiceNames}.")
         : request.RealServer is { } server && service.RealServers.All(r => IpvsCompiler.ServerName(service, r) != server)
             ? Invalid("/realServer", "unknown-server",
-                $"\"{server}\" does not identify a real server of {name}. It has: {Some(ServerNames.Of(service, status.Topology))}.")
+                $"\"{server}\" does not identify a real server of {name}. "
+                + $"It has: {NameList.Of(ServerNames.Of(service, status.Topology))}.")
         : plan(service);
-
-    internal static string Some(IEnumerable<string> names) =>
-        string.Join(", ", names.Take(MostNamed + 1).Select((name, i) => i < MostNamed ? name : "…").DefaultIfEmpty("–"));
 
     private ActionPlan Standby(string node)
     {

@@ -62,7 +62,7 @@ internal static class DrainProgress
         var used = servers.Where(one => IsUsed(view, one)).ToList();
         if (used.Count == 0)
             return servers.Skip(1).Select(WhyUnused);
-        var services = ActionPlanner.Some(used.Select(one => one.Service.Name).Distinct(StringComparer.Ordinal));
+        var services = NameList.Of(used.Select(one => one.Service.Name).Distinct(StringComparer.Ordinal));
         return servers.Except(used).Select(WhyUnused).Append((Sentence)$"{name} gets connections of {services} again.");
     }
 

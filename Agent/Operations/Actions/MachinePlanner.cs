@@ -100,6 +100,6 @@ internal sealed class MachinePlanner(ClusterView before, ServerMachine machine)
         var drained = ServersIn(Topology).Where(one => one.Server.Drain).Select(one => one.Service.Name).ToList();
         if (drained.Count == 0 || machine.IsDrained)
             return null;
-        return $"{_name} is drained in {ActionPlanner.Some(drained)} already. Its return ends that drain too.";
+        return $"{_name} is drained in {NameList.Of(drained)} already. Its return ends that drain too.";
     }
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
@@ -46,12 +47,12 @@ internal static class NamedMachine
         var machines = ServerMachines.Of(topology).All.Select(machine => machine.Name);
         var names = topology.Nodes.Select(node => node.Name).Union(machines, StringComparer.Ordinal);
         return ActionPlanner.Invalid("/node", "unknown-node",
-            $"Cluster \"{topology.Name}\" has no node or real server \"{given}\". It has: {ActionPlanner.Some(names)}.");
+            $"Cluster \"{topology.Name}\" has no node or real server \"{given}\". It has: {NameList.Of(names)}.");
     }
 
     private static Answer<ActionPlan> Ambiguous(string given, IEnumerable<ServerMachine> machines)
     {
-        var addresses = ActionPlanner.Some(machines.Select(machine => machine.Address.ToString()));
+        var addresses = NameList.Of(machines.Select(machine => machine.Address.ToString()));
         return ActionPlanner.Invalid("/node", "unknown-node",
             $"Real servers at several addresses are called \"{given}\": {addresses}. Give the address instead.");
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
@@ -59,7 +60,7 @@ internal sealed class ConnectionQuery(ClusterStatus status, INodeChannel channel
             var server = ServerNames.Resolve(request, status.Topology).RealServer!;
             if (!IsEndpoint(server))
             {
-                var known = ActionPlanner.Some(ServerNames.Of(service, status.Topology));
+                var known = NameList.Of(ServerNames.Of(service, status.Topology));
                 return Answers.Invalid<ConnectionFilter>("/realServer", "unknown-server",
                     $"\"{given}\" does not identify a real server of {service.Name}. It has: {known}.");
             }

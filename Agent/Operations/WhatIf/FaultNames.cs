@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -48,7 +47,7 @@ internal static class FaultNames
         if (lost.Count == 0 || lost.Except(known, StringComparer.Ordinal).ToList() is not [var unknown, ..])
             return null;
         return Invalid($"/serversLost/{lost.Index().First(one => one.Item == unknown).Index}", "unknown-server",
-            $"The cluster has no real server \"{unknown}\". It has: {ActionPlanner.Some(known)}.");
+            $"The cluster has no real server \"{unknown}\". It has: {NameList.Of(known)}.");
     }
 
     private static PortalError Invalid(string pointer, string code, Sentence message) =>

@@ -101,6 +101,7 @@ public sealed class RevisionExchangeTests : IDisposable
     private static ClusterTopology Large()
     {
         var random = new Random(2);
-        return Samples.Pair() with { Groups = [.. Enumerable.Range(0, 2_000).Select(_ => new Group { Name = Convert.ToHexString(BitConverter.GetBytes(random.NextInt64())) })] };
+        var names = Enumerable.Range(0, 2_500).Select(_ => Convert.ToHexString(BitConverter.GetBytes(random.NextInt64())));
+        return Samples.Pair() with { Groups = [.. names.Select(name => new Group { Name = name })] };
     }
 }
