@@ -122,8 +122,8 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
         FailoverReadiness Assess()
         {
             var after = ReadinessCheck.After(change.Status, change.Delta.Before, change.Delta.After, groups, cancellationToken);
-            var known = change.Status.Readiness?.Risks ?? ReadinessCheck.RisksNow(change.Status, after.Risks, cancellationToken);
-            return Standing.Mark(after, known);
+            // The readiness in a portal's status may be that of an earlier revision.
+            return Standing.Mark(after, ReadinessCheck.RisksNow(change.Status, after.Risks, cancellationToken));
         }
     }
 
