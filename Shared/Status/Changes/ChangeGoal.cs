@@ -158,8 +158,12 @@ public sealed class ChangeGoal(ClusterView before, TopologyPlan plan, long revis
     }
 
     private Pending? Unstarted(ClusterView now) => now.Groups
-        .Where(group => PartsToStart(group) is { } parts && !Runs(now, group, parts))
+        .Where(group => PartsToStart(group) is { } parts && (!Runs(now, group, parts) || AwaitsEdit(group)))
         .Select(group => WhyUnstarted(now, group)).MinBy(pending => pending.Prospect);
+
+    /// <summary>Its owner is in maintenance, and reports the resources that it had before as the whole group.</summary>
+    private bool AwaitsEdit(GroupView group) =>
+        Named?.Group != group.Name && group.Reports.Any(on => on.Report.DeferredEdit is not null);
 
     /// <summary>Null: nothing is expected of the group. One that was down has other reasons, and an announced stop has consent.</summary>
     private List<(string Kind, string Subject)>? PartsToStart(GroupView group)
@@ -178,6 +182,8 @@ public sealed class ChangeGoal(ClusterView before, TopologyPlan plan, long revis
 
     private Pending WhyUnstarted(ClusterView now, GroupView group)
     {
+        if (AwaitsEdit(group))
+            return new($"{group.Name} keeps its previous resources until the cluster manages it again.", Prospect.Faulty);
         var owners = group.Owners.Select(owner => now.ReportOf(owner)!);
         var obstacle = owners.SelectMany(owner => owner.Conditions, (owner, condition) => (owner.Node, Condition: condition))
             .FirstOrDefault(on => on.Condition is { RulesOut: true, Kind: ConditionReport.HostKind } && on.Condition.Group == group.Name);

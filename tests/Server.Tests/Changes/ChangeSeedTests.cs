@@ -86,6 +86,7 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     [InlineData(326)] // an edited program dies before each monitor, and restarts between two looks
     [InlineData(375)] // a move away from a node in maintenance
     [InlineData(554)] // the copies of an edited clone keep dying
+    [InlineData(1025)] // a resource is inserted while its owner is in maintenance
     [InlineData(1104)] // an appended program dies before each monitor
     [InlineData(1607)] // a rollback after a revision that changed nothing
     public void A_script_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.FailureOfScript(seed, log: null, _exemptions));
