@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # "bench": measurements of the released programs, most of them beside a peer in the same run.
 
-benchmarks=$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll
+benchmarks=$root/tests/Benchmarks/bin/Release/net11.0/ClusterPortal.Benchmarks.dll
 
 bench_usage() {
   cat <<'TEXT'
@@ -80,7 +80,7 @@ bench_in_lab() { # uml or qemu, seconds, command...
 
 bench_lab_test() { # seconds, class, runs
   compile tests/Lab
-  bench_in_lab uml "$1" "BENCH_RUNS=${3:-1}" dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
+  bench_in_lab uml "$1" "BENCH_RUNS=${3:-1}" dotnet vstest "$root/tests/Lab/bin/Release/net11.0/ClusterPortal.Lab.Tests.dll" \
     "--TestCaseFilter:FullyQualifiedName~$2" "--logger:console;verbosity=detailed"
 }
 
@@ -348,7 +348,7 @@ bench_connections() {
   check_sdk
   step "Building"
   compile tests/Lab
-  lab -t 1800 -m 4096 -- dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
+  lab -t 1800 -m 4096 -- dotnet vstest "$root/tests/Lab/bin/Release/net11.0/ClusterPortal.Lab.Tests.dll" \
     '--TestCaseFilter:Proof=long&FullyQualifiedName!~ExistingClient' "--logger:console;verbosity=detailed"
 }
 

@@ -73,7 +73,7 @@ demo_cli() {
   [ -e "$runtime/url" ] || fail "The demo is still starting."
   [ -e "$programs/demo-cli/clusterportal.dll" ] || {
     compile Client/Cli >&2
-    cp -rT "$root/Client/Cli/bin/Release/net10.0" "$programs/demo-cli"
+    cp -rT "$root/Client/Cli/bin/Release/net11.0" "$programs/demo-cli"
   }
   exec env -u CLUSTERPORTAL_TOKEN -u CLUSTERPORTAL_FINGERPRINT -u CLUSTERPORTAL_CA_FILE CLUSTERPORTAL_URL="$(<"$runtime/url")" \
     CLUSTERPORTAL_TOKEN_FILE="$runtime/token" dotnet "$programs/demo-cli/clusterportal.dll" "$@"

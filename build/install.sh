@@ -2,11 +2,17 @@
 # What has to be on the machine, and how it comes there.
 
 check_sdk() {
-  have dotnet || fail "The .NET SDK 10 is missing: install it as https://learn.microsoft.com/dotnet/core/install/linux says, then run this again."
-  dotnet --list-sdks | grep -q '^10\.' || fail "This needs the .NET SDK 10, and there is only $(dotnet --list-sdks | cut -d' ' -f1 | tr '\n' ' '): install version 10 beside it."
+  have dotnet || fail "The .NET SDK 11 is missing: install it as https://learn.microsoft.com/dotnet/core/install/linux says, then run this again."
+  dotnet --list-sdks | grep -q '^11\.' || fail "This needs the .NET SDK 11, and there is only $(dotnet --list-sdks | cut -d' ' -f1 | tr '\n' ' '): install version 11 beside it."
   # The apphost of the agent looks there when the SDK is not in the default place.
   DOTNET_ROOT=$(dirname "$(readlink -f "$(command -v dotnet)")")
   export DOTNET_ROOT DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+}
+
+# Debian's own Node.js is too old for the tools of the tests.
+check_node() {
+  have npm && node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' && return
+  fail "These tests need Node.js 26 with npm: install it as https://nodejs.org/en/download says, then run this again."
 }
 
 check_space() { # folder, megabytes

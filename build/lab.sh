@@ -148,8 +148,8 @@ last_processor() { grep -oP '^Cpus_allowed_list:.*\b\K\d+$' /proc/self/status; }
 lab_tests() { # folder for the trx file, filter
   taskset -pc "$(last_processor)" "$BASHPID" >/dev/null # user-mode Linux switches processes faster on one core
   lab -t 1800 -o "$1" -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" "ROUTING_DAEMONS=${ROUTING_DAEMONS:-}" dotnet vstest \
-    tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll \
-    tests/Agent.Linux.Tests/bin/Release/net10.0/ClusterPortal.Agent.Linux.Tests.dll \
+    tests/Lab/bin/Release/net11.0/ClusterPortal.Lab.Tests.dll \
+    tests/Agent.Linux.Tests/bin/Release/net11.0/ClusterPortal.Agent.Linux.Tests.dll \
     "--TestCaseFilter:(FullyQualifiedName~Lab.Tests|FullyQualifiedName~LinuxIpvs|FullyQualifiedName~OnVlan)&$2" \
     '--Blame:CollectHangDump;HangDumpType=None;TestTimeout=10m' --logger:trx '--logger:console;verbosity=normal' --ResultsDirectory:/out
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # "look": pictures of every page of the dashboard over invented clusters, and the manual's pictures of real clusters.
 
-photographer=$root/tests/EndToEnd.Tests/bin/Release/net10.0/ClusterPortal.EndToEnd.Tests.dll
+photographer=$root/tests/EndToEnd.Tests/bin/Release/net11.0/ClusterPortal.EndToEnd.Tests.dll
 
 look() { # [FOLDER [PAGE...]], or --pictures
   [ "${1:-}" != --help ] || { usage; return; }

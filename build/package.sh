@@ -212,7 +212,7 @@ stage_server() {
 # The tree with install.sh. The agent and the CLI are also at the top, as hard links, for use without installing.
 build_archive() { # staged tree, output file
   sed "s/@NAME@/$name/; s/@PROGRAM@/$program/; s/@MACHINE@/${machine_of[$arch]}/g; s/@GLIBC@/$glibc/g" \
-    "$packaging/install.sh" >"$1/install.sh"
+    "$packaging/install.sh" | sed -e "/@CHECK_PROCESSOR@/{r $packaging/check-processor" -e 'd}' >"$1/install.sh"
   chmod 0755 "$1/install.sh"
   case $program in
     agent) ln "$1/usr/sbin/$name" "$1/usr/lib/systemd/system/$name.service" "$1" ;;

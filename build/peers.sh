@@ -37,7 +37,6 @@ peer_packages=(
   "mypy|checks the types of its module|have mypy"
   "shellcheck|checks these scripts|have shellcheck"
   "procps|signals and sysctl|have sysctl"
-  "npm|installs an OpenID provider and OpenAPI tools|have npm"
   "mmdebstrap|installs the journey's Debian|have mmdebstrap"
   "debian-archive-keyring|verifies it|test -e /usr/share/keyrings/debian-archive-keyring.gpg"
   "user-mode-linux|a kernel with ip_vs|have linux.uml"
@@ -105,6 +104,7 @@ install_peers() { install_packages "${packages_for_up[@]}" "${peer_packages[@]}"
 # The OpenID provider of the single sign-on tests.
 install_identity_provider() {
   [ ! -d "$root/build/oidc/node_modules/oidc-provider" ] || return 0
+  check_node
   timeout 300 npm ci --prefix "$root/build/oidc" --ignore-scripts --no-audit --no-fund </dev/null ||
     fail "npm could not install the OpenID provider in build/oidc: see its message above."
 }
@@ -113,6 +113,7 @@ install_identity_provider() {
 install_openapi_tools() {
   twice dotnet tool restore
   [ ! "$root/build/openapi/node_modules/.package-lock.json" -nt "$root/build/openapi/package-lock.json" ] || return 0
+  check_node
   twice timeout 300 npm ci --prefix "$root/build/openapi" --ignore-scripts --no-audit --no-fund </dev/null ||
     fail "npm could not install the tools in build/openapi: see its message above."
 }

@@ -57,8 +57,8 @@ build_programs() {
   publish Server/Server.csproj server --no-build
   # A copy, so that the next build does not replace the files of running agents.
   rm -rf "$programs/demo-agent" "$programs/demo-cli"
-  cp -r "$root/Agent/Host/bin/Release/net10.0" "$programs/demo-agent"
-  cp "$root/Agent/Demo/bin/Release/net10.0/ClusterPortal.Agent.Demo.dll" "$programs/demo-agent"
+  cp -r "$root/Agent/Host/bin/Release/net11.0" "$programs/demo-agent"
+  cp "$root/Agent/Demo/bin/Release/net11.0/ClusterPortal.Agent.Demo.dll" "$programs/demo-agent"
   say "$fingerprint" >"$stamp"
   say "built in $(($(now) - began)) s"
 }
@@ -85,5 +85,5 @@ show_progress() { # start time
 simulate() {
   check_sdk
   compile tests/Agent.Simulation >&2
-  dotnet "$root/tests/Agent.Simulation/bin/Release/net10.0/ClusterPortal.Agent.Simulation.dll" "$@"
+  dotnet "$root/tests/Agent.Simulation/bin/Release/net11.0/ClusterPortal.Agent.Simulation.dll" "$@"
 }

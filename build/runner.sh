@@ -41,7 +41,7 @@ run_project() {
   esac
   began=$(now)
   logged "$project" "$results/$name.log" timeout --kill-after=10 "$limit" "${around[@]}" \
-    dotnet test "tests/$project/bin/Release/net10.0/ClusterPortal.${project%.Tests}.Tests.dll" --nologo --results-directory "$results" \
+    dotnet test "tests/$project/bin/Release/net11.0/ClusterPortal.${project%.Tests}.Tests.dll" --nologo --results-directory "$results" \
     --logger "trx;LogFileName=$name.trx" "$@" || status=$?
   say "--- $project, $(($(now) - began)) s"
   grep -v -e '^Test run for ' -e '^A total of ' -e '^VSTest version' -e '^Starting test execution' -e '^Results File' -e '^$' \

@@ -66,6 +66,6 @@ build_stand_ins() {
   step "Building the base images"
   machines copy "$compose_lab" 1 "$DOTNET_ROOT"/* /root/dotnet
   on_compose_host "cd $folder && docker build -q -t postgres:17 -f postgres.Dockerfile . &&
-    docker build -q -t mcr.microsoft.com/dotnet/aspnet:10.0 -f aspnet.Dockerfile /root/dotnet &&
-    docker build -q -t mcr.microsoft.com/dotnet/sdk:10.0 -f sdk.Dockerfile --build-context nuget=/root/nuget /root/dotnet"
+    docker build -q -t mcr.microsoft.com/dotnet/aspnet:11.0 -f aspnet.Dockerfile /root/dotnet &&
+    docker build -q -t mcr.microsoft.com/dotnet/sdk:11.0 -f sdk.Dockerfile --build-context nuget=/root/nuget /root/dotnet"
 }

@@ -71,7 +71,7 @@ soak_pacemaker() {
 
 # Feeds the importers and exporters with files that AFL++ mutates, guided by coverage. Later runs go on from the inputs found so far.
 soak_fuzz() { # minutes
-  local minutes=${1:-10} folder=${PORTAL_DATA:-$root/.portal}/soak/fuzz built=$root/tests/Fuzz/bin/Release/net10.0 findings
+  local minutes=${1:-10} folder=${PORTAL_DATA:-$root/.portal}/soak/fuzz built=$root/tests/Fuzz/bin/Release/net11.0 findings
   [[ $minutes =~ ^[1-9][0-9]{0,4}$ ]] || fail "\"$minutes\" is not a number of minutes."
   check_sdk
   install_packages "afl++|mutates the importers' input|have afl-fuzz"
@@ -122,7 +122,7 @@ soak_machines() {
   build_agent_and_probes
   gcc -O2 -shared -fPIC -o "$root/tests/Benchmarks/bin/wallclock.so" "$root/tests/Benchmarks/Soak/wallclock.c"
   step "Soaking for $minutes minutes; each fault is a line in $ledger"
-  CLUSTERPORTAL_AGENT=$agent_program dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" \
+  CLUSTERPORTAL_AGENT=$agent_program dotnet "$root/tests/Benchmarks/bin/Release/net11.0/ClusterPortal.Benchmarks.dll" \
     soak "$minutes" "$ledger" "$root/tests/Benchmarks/bin/wallclock.so" "${scenes[@]}"
 }
 
@@ -135,7 +135,7 @@ soak_starts() { # count, host or lab
   check_sdk
   build_agent_and_probes
   soak=(env "CLUSTERPORTAL_AGENT=$agent_program"
-    dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" starts "$count")
+    dotnet "$root/tests/Benchmarks/bin/Release/net11.0/ClusterPortal.Benchmarks.dll" starts "$count")
   if [ "$where" != lab ]; then
     step "$count starts, pinned to one CPU of this machine"
     "${soak[@]}"

@@ -14,7 +14,7 @@ check_sources() {
   shellcheck --external-sources .ci/run build/{install-packages,peer-layer,fresh-machine} build/guides/{machine,first-boot,guest-init}
   shellcheck --external-sources --check-sourced build/databases/{run,recording} build/stock-kernel/{as,demo,director,agent-tests,precompile}
   shellcheck build/empty-demo build/demo/client build/guides/{arm64-init,numbered-setup} build/ansible/roles/*/files/*.sh
-  shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
+  shellcheck build/packaging/{check-processor,link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
   shellcheck build/guides/rocky-files/*
   check_lab_types
   check_collection

@@ -19,7 +19,7 @@ jobs:
         run: grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" Directory.Build.props
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       # micromamba provides the old C library that the agent is linked against.
       - uses: mamba-org/setup-micromamba@v2
         with:

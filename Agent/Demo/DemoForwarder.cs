@@ -146,7 +146,7 @@ internal sealed class DemoForwarder(IKernel kernel) : IForwardingTable
         if (now < _sampled + ShortestSample)
             return;
         var totals = Parsed(_open is null ? Nft($"-j list counters table {ForwarderRules.Table}") : listing, ForwarderRules.Totals);
-        _totals = (totals ?? []).ToDictionary(
+        _totals = (totals ?? [with(StringComparer.Ordinal)]).ToDictionary(
             t => t.Key, t => _totals.TryGetValue(t.Key, out var before) ? WithRates(t.Value, before, now - _sampled) : t.Value,
             StringComparer.Ordinal);
         _sampled = now;

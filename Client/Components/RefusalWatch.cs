@@ -8,7 +8,7 @@ namespace ClusterPortal.Client.Components;
 /// </summary>
 public sealed class RefusalWatch : LiveComponentBase, IDisposable
 {
-    private HashSet<string> _causes = [];
+    private HashSet<string> _causes = [with(StringComparer.Ordinal)];
     private IDisposable? _beat;
 
     [Parameter, EditorRequired]

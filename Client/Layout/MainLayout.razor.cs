@@ -22,7 +22,7 @@ public sealed partial class MainLayout : IDisposable
     private bool _utc;
     private int _alerts;
     private string _alertGrade = "plain";
-    private HashSet<string> _outages = [];
+    private HashSet<string> _outages = [with(StringComparer.Ordinal)];
 
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;

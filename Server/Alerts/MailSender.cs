@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterPortal.Server.Data;
+using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
 using MimeKit;

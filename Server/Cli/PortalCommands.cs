@@ -66,7 +66,7 @@ public static class PortalCommands
         using var onHangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
         try
         {
-            await Console.Out.WriteLineAsync(await new DatabaseUpgrade(directory).RunAsync(stop.Token));
+            await Console.Out.WriteLineAsync(await new DatabaseUpgrade(directory).RunAsync(stop.Token), CancellationToken.None);
             return 0;
         }
         catch (OperationCanceledException)
@@ -119,13 +119,13 @@ public static class PortalCommands
             return await SayAsync($"The audit log was changed: its hash chain breaks at entry {broken}.");
         if (head.Read() is not { } seen)
         {
-            await Console.Out.WriteLineAsync("The audit log's hash chain is intact. To check that the newest entries were not removed, give the portal's SealingKey or DataDirectory.");
+            await Console.Out.WriteLineAsync("The audit log's hash chain is intact. To check that the newest entries were not removed, give the portal's SealingKey or DataDirectory.", cancellationToken);
             return 0;
         }
 
         if (!await audit.HasAsync(seen, cancellationToken))
             return await SayAsync($"The audit log was changed: entry {seen.Id}, which the portal recorded, is missing or different. This is expected after restoring an older backup; in that case, delete {head.File}.");
-        await Console.Out.WriteLineAsync("The audit log is intact.");
+        await Console.Out.WriteLineAsync("The audit log is intact.", cancellationToken);
         return 0;
     }
 

@@ -16,7 +16,8 @@ public static class DatabaseDump
         if (major != server)
         {
             await Console.Error.WriteLineAsync($"Warning: the database is PostgreSQL {server}, but pg_dump is {major}. You may need "
-                + $"PostgreSQL {major} to restore this backup. Install the client of PostgreSQL {server}, and back up again.");
+                + $"PostgreSQL {major} to restore this backup. Install the client of PostgreSQL {server}, and back up again.",
+                cancellationToken);
         }
 
         var written = Path.GetFullPath(file) + ".new";

@@ -209,6 +209,7 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
         new(row.Id, cluster, row.Node, row.Order, row.At, row.Kind, (EventSeverity)row.Severity, Particulars(row.Data, row.KeyedData));
 
     internal static IReadOnlyDictionary<string, string> Particulars(string json, string? keyed) => KeyedText.Link(
-        new SortedDictionary<string, string>(JsonSerializer.Deserialize<Dictionary<string, string>>(json) ?? [], StringComparer.Ordinal),
+        new SortedDictionary<string, string>(
+            JsonSerializer.Deserialize<Dictionary<string, string>>(json) ?? [with(StringComparer.Ordinal)], StringComparer.Ordinal),
         keyed is null ? null : StoredJson.Read<Dictionary<string, KeyedMessage>>(keyed));
 }

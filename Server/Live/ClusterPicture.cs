@@ -109,7 +109,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         return this with { RefusedVersions = version is null ? RefusedVersions.Remove(node) : RefusedVersions.SetItem(node, version) };
     }
 
-    public ClusterPicture WithEnrolled(IReadOnlySet<string> nodes) => this with { EnrolledNodes = [.. nodes] };
+    public ClusterPicture WithEnrolled(IReadOnlySet<string> nodes) =>
+        this with { EnrolledNodes = [with(StringComparer.Ordinal), .. nodes] };
 
     public ClusterPicture WithOperation(ClusterOperation operation)
     {

@@ -36,7 +36,7 @@ public sealed partial class FirstStartRecorder(
         var stored = await store.ReadAsync([.. unknown.Select(cluster => cluster.Head.Id)], cancellationToken);
         foreach (var cluster in unknown)
         {
-            _stored.AddOrUpdate(cluster, [.. stored[cluster.Head.Id]]);
+            _stored.AddOrUpdate(cluster, [with(StringComparer.Ordinal), .. stored[cluster.Head.Id]]);
             cluster.StartedBefore(stored[cluster.Head.Id]);
         }
     }

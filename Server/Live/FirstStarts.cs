@@ -9,7 +9,7 @@ namespace ClusterPortal.Server.Live;
 /// <param name="IsLoaded">Until the stored ones are added, everything counts as started, so that no alert is lost.</param>
 public sealed record FirstStarts(ImmutableHashSet<string> Subjects, bool IsLoaded)
 {
-    public static readonly FirstStarts Unknown = new([], IsLoaded: false);
+    public static readonly FirstStarts Unknown = new([with(StringComparer.Ordinal)], IsLoaded: false);
 
     private const string Cluster = "cluster";
 
@@ -36,7 +36,7 @@ public sealed record FirstStarts(ImmutableHashSet<string> Subjects, bool IsLoade
         ];
         if (groups.Count > 0 || Subjects.Contains(Cluster))
             subjects.Add(Cluster);
-        return Subjects.SetEquals(subjects) ? this : this with { Subjects = [.. subjects] };
+        return Subjects.SetEquals(subjects) ? this : this with { Subjects = [with(StringComparer.Ordinal), .. subjects] };
     }
 
     /// <summary>Events show a start that the portal missed. What a predecessor serves has clients already.</summary>

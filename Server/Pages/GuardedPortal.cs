@@ -15,6 +15,7 @@ namespace ClusterPortal.Server.Pages;
 /// <see cref="FiltersClusters"/>.
 /// </summary>
 [SuppressMessage("Design", "MA0053", Justification = "DispatchProxy derives from it")]
+[SuppressMessage("Usage", "BL0013", Justification = "each call reads the state anew")]
 public class GuardedPortal : DispatchProxy
 {
     /// <summary>No cluster has this name, so each call answers as it does for a cluster that does not exist.</summary>

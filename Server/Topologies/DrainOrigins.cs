@@ -28,7 +28,7 @@ public sealed class DrainOrigins(RevisionStore revisions)
             var before = await revisions.PredecessorAsync(cluster.Id, revision.Number, cancellationToken);
             if (before is null && revision.Number > 1)
                 break; // a recovery has left a gap
-            var drainedBefore = before is null ? [] : DrainedIn(before, service);
+            var drainedBefore = before is null ? [with(StringComparer.Ordinal)] : DrainedIn(before, service);
             foreach (var server in unexplained.Except(drainedBefore, StringComparer.Ordinal))
                 origins[server] = revision;
             unexplained.IntersectWith(drainedBefore);

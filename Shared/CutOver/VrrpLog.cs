@@ -23,13 +23,13 @@ public sealed partial class VrrpLog
     public bool IsVersionOne { get; set; }
 
     /// <value>The state of each instance.</value>
-    public Dictionary<string, string> Instances { get; set; } = [];
+    public Dictionary<string, string> Instances { get; set; } = [with(StringComparer.Ordinal)];
 
     /// <value>By script: whether keepalived counts it as successful.</value>
-    public Dictionary<string, bool> Verdicts { get; set; } = [];
+    public Dictionary<string, bool> Verdicts { get; set; } = [with(StringComparer.Ordinal)];
 
     /// <value>By script: whether its exit status is 0. A script with init_fail gets no verdict before its first success.</value>
-    public Dictionary<string, bool> Exits { get; set; } = [];
+    public Dictionary<string, bool> Exits { get; set; } = [with(StringComparer.Ordinal)];
 
     [GeneratedRegex(@"^(?<old>VRRP_Instance)?\((?<name>.+?)\):? (?:[Ee]ntering|Now in) (?<state>MASTER|BACKUP|FAULT) (?:STATE|state)",
         RegexOptions.ExplicitCapture, PatternTimeoutMs)]

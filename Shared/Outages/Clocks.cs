@@ -113,7 +113,7 @@ public sealed class Clocks
                 return here;
             if (!settled.Add(here.Clock))
                 continue;
-            foreach (var (other, links) in _links.GetValueOrDefault(here.Clock) ?? [])
+            foreach (var (other, links) in _links.GetValueOrDefault(here.Clock) ?? [with(StringComparer.Ordinal)])
             {
                 if (settled.Contains(other))
                     continue;

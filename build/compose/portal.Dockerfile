@@ -1,4 +1,4 @@
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /src
 COPY . .
 # Analyzers take longer than the compiler, and a newer SDK may add rules that fail the build.
@@ -9,7 +9,7 @@ FROM debian:13-slim
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl libicu76 postgresql-client-17 tzdata \
   && rm -rf /var/lib/apt/lists/*
 ENV PG_BIN=/usr/lib/postgresql/17/bin
-COPY --from=mcr.microsoft.com/dotnet/aspnet:10.0 /usr/share/dotnet /usr/share/dotnet
+COPY --from=mcr.microsoft.com/dotnet/aspnet:11.0 /usr/share/dotnet /usr/share/dotnet
 RUN ln -s /usr/share/dotnet/dotnet /usr/bin/dotnet
 WORKDIR /app
 COPY --from=build /out .

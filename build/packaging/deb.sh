@@ -53,6 +53,7 @@ $(fmt -w 76 <<<"$about ${description_of[$program]}" | sed 's/^/ /')
 TEXT
   (cd "$tree" && find usr -type f -print0 | LC_ALL=C sort -z | xargs -0 md5sum >DEBIAN/md5sums)
   [ ! -d "$tree/etc" ] || (cd "$tree" && find etc -type f -printf '/%p\n' >DEBIAN/conffiles)
+  deb_script "$tree" preinst "$(cat "$packaging/check-processor")"
   if [ "$program" = cli ]; then deb_script "$tree" postrm "[ \"\$1\" != remove ] || $relink"; else deb_scripts "$tree"; fi
   dpkg-deb --root-owner-group -Zgzip -z6 --build "$tree" "$2" >/dev/null
 }

@@ -37,6 +37,7 @@ esac
 cd "$(dirname "$0")"
 [ -d usr ] || fail "Run the install.sh of an unpacked archive."
 [ "$(uname -m)" = '@MACHINE@' ] || fail "This archive is for @MACHINE@ and this machine is $(uname -m). Use the archive for this machine."
+# @CHECK_PROCESSOR@
 glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null | cut -d' ' -f2)
 printf '%s\n' '@GLIBC@' "${glibc:-0}" | sort -VC || fail "This build needs glibc @GLIBC@ or newer and this machine has ${glibc:-none}."
 if dpkg-query -W -f '${Status}' "$name" 2>/dev/null | grep -q ' installed' || rpm -q "$name" >/dev/null 2>&1; then

@@ -13,6 +13,7 @@ Packager: $maintainer
 AutoReqProv: no
 Requires: glibc >= $glibc
 Requires: (libssl.so.3()(64bit) or libssl.so.1.1()(64bit))
+Requires(pre): grep
 Recommends: ca-certificates
 TEXT
   # SUSE calls tzdata "timezone". A file of it cannot be required instead, because zypper does not load the repositories' file lists.
@@ -22,6 +23,7 @@ Requires(post): /usr/sbin/useradd"
   printf '\n%%description\n%s\n\n%%files\n' "$(fmt -w 76 <<<"$about ${description_of[$program]}")"
   (cd "$1" && find . -type d -path '*clusterportal*' -printf '%%dir /%P\n' -o -type f -printf '/%P\n') | LC_ALL=C sort |
     sed 's|^/etc/|%config(noreplace) &|; s|^/usr/share/man/|%doc &|'
+  printf '\n%%pre\n%s\n' "$(cat "$packaging/check-processor")"
   if [ "$program" = cli ]; then
     printf '\n%%postun\n%s\n' "$relink"
     return

@@ -64,7 +64,8 @@ public sealed class HealthMonitorTests : IAsyncLifetime
                 var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
                 others.Add(other);
                 var connecting = other.ConnectAsync(server.LocalEndPoint!);
-                hangs = await Task.WhenAny(connecting, Task.Delay(500)) != connecting;
+                await Task.WhenAny(connecting.WaitAsync(TimeSpan.FromMilliseconds(500)));
+                hangs = !connecting.IsCompleted;
             }
             var endpoint = (IPEndPoint)server.LocalEndPoint!;
             _monitor.Follow([new VirtualService { Name = "www", Address = "192.0.2.1", Port = 2000, Check = Connect with { IntervalMs = 100, TimeoutMs = 200 }, RealServers = [new RealServer { Address = $"{endpoint.Address}" }] }]);

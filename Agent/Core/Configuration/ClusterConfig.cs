@@ -10,7 +10,7 @@ internal sealed class ClusterConfig
 
     private readonly Node?[] _declared = new Node?[Roster.Capacity];
     private ILookup<string, Group> _related = null!;
-    private HashSet<string> _identities = [];
+    private HashSet<string> _identities = [with(StringComparer.Ordinal)];
     private NodeSet _named;
     private NodeSet _voters;
     private bool _hasSerialPath;

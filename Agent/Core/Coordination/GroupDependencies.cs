@@ -13,7 +13,7 @@ internal sealed class GroupDependencies(
 {
     /// <summary>By group: since when its promotion has waited for a copy whose start has not begun.</summary>
     private readonly Dictionary<string, Instant> _awaitsCopySince = new(StringComparer.Ordinal);
-    private Dictionary<string, GroupInView> _groups = [];
+    private Dictionary<string, GroupInView> _groups = [with(StringComparer.Ordinal)];
 
     /// <summary>A stop waits for all dependents, so it is first passed on to the last group of each chain.</summary>
     public void Update(Dictionary<string, GroupInView> groups)

@@ -38,7 +38,7 @@ internal static class ControlCommands
         await RestartAsync(state, time, cancellation);
         var warnings = ReportOf(state)?.Warnings ?? [];
         foreach (var warning in warnings.Where(warning => NodeWarning.CodeOf(warning) == NodeWarning.BadSetting))
-            await Console.Error.WriteLineAsync("warning: " + NodeWarning.DetailOf(warning));
+            await Console.Error.WriteLineAsync("warning: " + NodeWarning.DetailOf(warning), cancellation);
     }
 
     /// <summary>The running agent keeps its place while it starts or stops a group, and the new process waits only a few seconds.</summary>

@@ -69,12 +69,13 @@ public sealed class FilterClaim(string stateDirectory) : IDisposable
         const string mark = " @" + Prefix;
         try
         {
-            return [.. File.ReadLines(SocketList).Where(line => line.Contains(mark, StringComparison.Ordinal))
+            return [with(StringComparer.Ordinal), .. File.ReadLines(SocketList)
+                .Where(line => line.Contains(mark, StringComparison.Ordinal))
                 .Select(line => line[(line.IndexOf(mark, StringComparison.Ordinal) + " @".Length)..])];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return [];
+            return [with(StringComparer.Ordinal)];
         }
     }
 

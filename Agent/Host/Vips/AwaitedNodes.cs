@@ -21,7 +21,7 @@ internal sealed class AwaitedNodes(StatePart state) : IDisposable
     private readonly NodeProbe _probe = new(state.Node, state.Host.Kernel);
     private Worker? _worker;
     private bool _isLooking;
-    private volatile Dictionary<string, IPAddress> _answering = [];
+    private volatile Dictionary<string, IPAddress> _answering = [with(StringComparer.Ordinal)];
 
     /// <summary>Null: the node is not known to answer.</summary>
     public IPAddress? VipOf(string node) => _answering.GetValueOrDefault(node);

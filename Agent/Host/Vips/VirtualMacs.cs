@@ -31,7 +31,7 @@ internal sealed class VirtualMacs(string node, IKernel kernel, AddressKeeper kee
     private List<IpResource> _wanted = [];
 
     /// <summary>The devices of the groups whose edits wait. No start waits for those.</summary>
-    private HashSet<string?> _deferred = [];
+    private HashSet<string?> _deferred = [with(StringComparer.Ordinal)];
     private Worker? _worker;
     private Instant _lookAt;
 
@@ -56,7 +56,7 @@ internal sealed class VirtualMacs(string node, IKernel kernel, AddressKeeper kee
         {
             _wanted = Of(topology, node);
             var isInMaintenance = topology.Nodes.Any(declared => declared.Name == node && declared.Maintenance);
-            _deferred = [.. topology.Groups.Where(group => isInMaintenance || group.Unmanaged == true)
+            _deferred = [with(StringComparer.Ordinal), .. topology.Groups.Where(group => isInMaintenance || group.Unmanaged == true)
                 .SelectMany(group => group.Resources.OfType<IpResource>()).Select(vip => vip.Device)];
             Look(_lookAt);
         }

@@ -12,7 +12,7 @@ internal static class StrayMasks
         var sent = Places(edited, hasSecrets);
         if (sent.Count == 0)
             return null;
-        var stored = current is null ? [] : Places(current, hasSecrets);
+        var stored = current is null ? [with(StringComparer.Ordinal)] : Places(current, hasSecrets);
         return sent.Values.Sum() > stored.Values.Sum() ? sent.First(place => place.Value > stored.GetValueOrDefault(place.Key)).Key : null;
     }
 

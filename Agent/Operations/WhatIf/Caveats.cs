@@ -29,7 +29,7 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
             .. OfUnmanagedDependents(),
             .. delta.CloneChanges().Where(name => view.OwnerOf(name) is not null && impacts.All(impact => impact.Group != name))
                 .Select(name => (Sentence)$"{name} may restart, because nodes disagree for a moment on whether it is a clone."),
-            .. OfFormerDependents([.. impacts.Select(impact => impact.Group).OfType<string>()]),
+            .. OfFormerDependents([with(StringComparer.Ordinal), .. impacts.Select(impact => impact.Group).OfType<string>()]),
             .. delta.After.Groups.Select(group => OfCloud(group, impacts)),
         ];
         return [.. caveats.OfType<Sentence>().Take(ProblemLimits.Most).Select(Sentence.Text)];

@@ -16,7 +16,8 @@ internal sealed class TopologyDelta
             (Before.Groups.ToLookup(g => g.Name, StringComparer.Ordinal), After.Groups.ToLookup(g => g.Name, StringComparer.Ordinal));
         var renamesInterfaces = ChangesCluster && After.Nodes.Any(node => Before.Nodes.Any(old => old.Name == node.Name
             && !Same(Only(old.Interfaces), Only(node.Interfaces))));
-        Groups = !ChangesCluster ? [] : [.. was.Concat(now).Select(g => g.Key).Distinct(StringComparer.Ordinal)
+        Groups = !ChangesCluster ? [with(StringComparer.Ordinal)]
+            : [with(StringComparer.Ordinal), .. was.Concat(now).Select(g => g.Key).Distinct(StringComparer.Ordinal)
             .Where(name => renamesInterfaces || !Same(Only(was[name]), Only(now[name])))];
         var resources = Before.Groups.Where(g => Groups.Contains(g.Name)).SelectMany(g => g.Resources).Select(Text)
             .ToHashSet(StringComparer.Ordinal);

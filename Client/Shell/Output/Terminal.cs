@@ -21,7 +21,7 @@ internal static partial class Terminal
     /// <summary>Anything but yes is no, and so is silence.</summary>
     public static async Task<bool> ConfirmAsync(string question, CancellationToken cancel)
     {
-        await Console.Error.WriteAsync($"{question} [y/N] ");
+        await Console.Error.WriteAsync($"{question} [y/N] ", cancel);
         try
         {
             var answer = await Task.Run(ReadLine, cancel).WaitAsync(LongestQuestion, cancel);

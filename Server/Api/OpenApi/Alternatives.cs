@@ -57,7 +57,7 @@ internal static class Alternatives
         {
             var results = operation.Responses!.Where(response => response.Key.StartsWith('2'))
                 .SelectMany(response => response.Value.Content?.Where(content => content.Key == "application/json") ?? [])
-                .Select(content => content.Value).ToList();
+                .Select(content => content.Value).Cast<OpenApiMediaType>().ToList();
             var ids = results.SelectMany(IdsOf).Distinct(StringComparer.Ordinal).OrderDescending(StringComparer.Ordinal).ToList();
             if (ids.Count < 2)
                 continue;

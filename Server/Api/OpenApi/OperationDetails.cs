@@ -63,7 +63,7 @@ public sealed class OperationDetails : IOperationFilter
         AddHeaders(operation, metadata);
         AddExamples(operation, metadata);
         // With the part's own schema, a generated client would send every default, and so reset the other fields.
-        foreach (var patch in HttpMethods.IsPatch(endpoint.HttpMethod!) ? operation.RequestBody!.Content!.Values : [])
+        foreach (var patch in HttpMethods.IsPatch(endpoint.HttpMethod!) ? BodiesOf(operation) : [])
         {
             patch.Schema = new OpenApiSchema
             {
@@ -97,11 +97,14 @@ public sealed class OperationDetails : IOperationFilter
             AddHeader(operation, "If-None-Match", takes.Description);
     }
 
+    private static IEnumerable<OpenApiMediaType> BodiesOf(OpenApiOperation operation) =>
+        operation.RequestBody!.Content!.Values.Cast<OpenApiMediaType>();
+
     private static void AddExamples(OpenApiOperation operation, IList<object> metadata)
     {
         if (metadata.OfType<BodyExample>().FirstOrDefault() is { } example)
         {
-            foreach (var body in operation.RequestBody!.Content!.Values)
+            foreach (var body in BodiesOf(operation))
                 body.Example = JsonNode.Parse(example.Json);
         }
 

@@ -16,7 +16,7 @@ internal sealed class ResponseDetails : IOperationFilter
         if (metadata.OfType<WantsIfMatch>().Any() && OperationDetails.Takes(operation, "dryRun"))
         {
             responses["200"].Description = "The new revision; with dryRun=true, the plan.";
-            responses["200"].Content!["application/json"].Schema =
+            ((OpenApiMediaType)responses["200"].Content!["application/json"]).Schema =
                 new OpenApiSchema { AnyOf = [SchemaOf(typeof(RevisionInfo)), SchemaOf(typeof(TopologyPlan))] };
         }
         else if (responses.Count > 1 && OperationDetails.Takes(operation, "dryRun"))
@@ -25,12 +25,12 @@ internal sealed class ResponseDetails : IOperationFilter
         }
 
         if (metadata.OfType<Streams>().FirstOrDefault()?.Data is { } data)
-            responses["200"].Content!["text/event-stream"] = new() { Schema = SchemaOf(data) };
+            responses["200"].Content!["text/event-stream"] = new OpenApiMediaType { Schema = SchemaOf(data) };
         foreach (var (status, description) in Errors(metadata))
         {
-            var content = new Dictionary<string, OpenApiMediaType>(StringComparer.Ordinal)
+            var content = new Dictionary<string, IOpenApiMediaType>(StringComparer.Ordinal)
             {
-                ["application/problem+json"] = new() { Schema = SchemaOf(typeof(ProblemDetails)) },
+                ["application/problem+json"] = new OpenApiMediaType { Schema = SchemaOf(typeof(ProblemDetails)) },
             };
             responses[status] = new OpenApiResponse { Description = description, Content = content };
         }

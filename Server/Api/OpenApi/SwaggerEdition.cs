@@ -37,15 +37,11 @@ internal sealed class SwaggerEdition
         return text.ToString();
     }
 
-    /// <summary>OpenAPI 3.0 has no list of examples, and ignores a description or a default beside a reference.</summary>
+    /// <summary>OpenAPI 3.0 ignores a description or a default beside a reference.</summary>
     private static void KeepAnnotations(OpenApiDocument document)
     {
         foreach (var schema in document.Components!.Schemas!.Values.OfType<OpenApiSchema>())
-        {
-            schema.Example = schema.Examples?.FirstOrDefault();
-            schema.Examples = null;
             schema.Properties = schema.Properties?.ToDictionary(field => field.Key, field => Wrapped(field.Value), StringComparer.Ordinal);
-        }
     }
 
     /// <summary>Errors repeat the body and most headers of the default response, so each becomes a line of its description.</summary>

@@ -30,7 +30,7 @@ internal sealed class NewSettings(ClusterTopology topology, ClusterTopology? sto
         var key = (part, string.Join('/', names));
         if (!_storedValues.TryGetValue(key, out var values))
         {
-            values = [.. ValuesIn(part, names)];
+            values = [with(StringComparer.Ordinal), .. ValuesIn(part, names)];
             _storedValues[key] = values;
         }
 

@@ -28,7 +28,7 @@ public sealed class TestScriptTests : IDisposable
     public void A_failure_is_printed_while_its_run_goes_on()
     {
         // The run ends only after its failure has been printed.
-        const string run = "run() { dotnet test tests/RunnerSamples/bin/Release/net10.0/*.RunnerSamples.Tests.dll || true; "
+        const string run = "run() { dotnet test tests/RunnerSamples/bin/Release/net11.0/*.RunnerSamples.Tests.dll || true; "
             + "wait_for 60 grep -q Assert.False $SAMPLES/screen; }; ";
 
         var end = Shell("touch $SAMPLES/Safety; " + run + "logged Samples $SAMPLES/log run >$SAMPLES/screen");

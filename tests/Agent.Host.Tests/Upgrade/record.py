@@ -3,7 +3,7 @@
 
     sudo unshare --net --uts ./record.py AGENT PORTAL OUTPUT
 
-AGENT   the release's Agent/Host/bin/Release/net10.0, after: dotnet build Agent/Host -c Release
+AGENT   the release's Agent/Host/bin/Release/net11.0, after: dotnet build Agent/Host -c Release
 PORTAL  the folder written in the release's source by: dotnet publish Server -c Release -o PORTAL
 OUTPUT  a new folder beside this script, named after the release's commit
 
@@ -354,7 +354,7 @@ def read_with_release(bodies):
     project.mkdir()
     shutil.copy(Path(__file__).with_name("PacketText.cs"), project)
     (project / "reader.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk">
-        <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
+        <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
         </PropertyGroup><ItemGroup><Reference Include="{binaries}/ClusterPortal.*.dll" /></ItemGroup></Project>""")
     (project / "Program.cs").write_text("""
         using static ClusterPortal.Agent.Host.Tests.Upgrade.PacketText;

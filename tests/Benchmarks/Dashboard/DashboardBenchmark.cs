@@ -113,7 +113,7 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
     /// <summary>From an agent's report of a fault to the frame in which the Status page shows it, with others on that page.</summary>
     private async Task MeasureSightAsync(Browser browser, string cookie, CancellationToken cancellationToken)
     {
-        await Console.Out.WriteLineAsync("\n| open dashboards | event to screen, p50 / p99 / worst | processor of the portal, idle | resident |\n|---|---|---|---|");
+        await Console.Out.WriteLineAsync("\n| open dashboards | event to screen, p50 / p99 / worst | processor of the portal, idle | resident |\n|---|---|---|---|", cancellationToken);
         var page = await browser.OpenAsync($"clusters/{Followed}");
         foreach (var count in Dashboards)
         {
@@ -134,7 +134,7 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
                 took.Add(await Browser.SeenAsync(page).WaitAsync(TimeSpan.FromMinutes(1), cancellationToken) - told);
             }
 
-            await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"| {count} | {At(took, 0.5):0} / {At(took, 0.99):0} / {took.Max():0} ms | {busy:0.0 %} | {ResidentMegabytes()} MB |"));
+            await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"| {count} | {At(took, 0.5):0} / {At(took, 0.99):0} / {took.Max():0} ms | {busy:0.0 %} | {ResidentMegabytes()} MB |"), cancellationToken);
         }
 
         await page.Context.CloseAsync();
@@ -149,7 +149,7 @@ internal sealed class DashboardBenchmark(Uri portal, string token, int process, 
             await Task.Delay(TimeSpan.FromMilliseconds(300), cancellationToken);
         var frames = (await Browser.ScrollAsync(page)).ToList();
         var rows = await RowsAsync(page);
-        await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"\nscroll through {rows:N0} events in five seconds: {frames.Count} frames, p50 / p99 / longest {At(frames, 0.5):0} / {At(frames, 0.99):0} / {frames.Max():0} ms"));
+        await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"\nscroll through {rows:N0} events in five seconds: {frames.Count} frames, p50 / p99 / longest {At(frames, 0.5):0} / {At(frames, 0.99):0} / {frames.Max():0} ms"), cancellationToken);
     }
 
     /// <summary>Of the longest list, by its height.</summary>

@@ -47,12 +47,12 @@ internal sealed class FleetPagesBenchmark(Uri portal, HttpClient api, string dat
         var today = DateOnly.FromDateTime(DateTime.UtcNow);
         await new PastAvailability(dataDirectory, "group:vip", "service:http").AddAsync(today.AddYears(-3), today, outageSeconds: 5);
 
-        await Console.Out.WriteLineAsync($"\n| {Clusters} clusters | median / worst | portal's processor, without reports | load |");
-        await Console.Out.WriteLineAsync("|---|---|---|---|");
+        await Console.Out.WriteLineAsync($"\n| {Clusters} clusters | median / worst | portal's processor, without reports | load |", cancellationToken);
+        await Console.Out.WriteLineAsync("|---|---|---|---|", cancellationToken);
         var page = await browser.OpenAsync("");
         await MeasureClustersAsync(page, cancellationToken);
         await MeasureSearchAsync(page);
-        await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"Reports take {_idleShare:0 %} of a processor."));
+        await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"Reports take {_idleShare:0 %} of a processor."), cancellationToken);
         await page.Context.CloseAsync();
     }
 

@@ -53,7 +53,7 @@ public static class FailoverBenchmark
             foreach (var fault in contender.Faults.Where(f => f.Name.Contains(OnlyFault, StringComparison.Ordinal)
                 && run <= (runs ?? PublishedRuns(f))))
             {
-                await Console.Error.WriteLineAsync($"{contender.Name}, keepalive {keepalive.TotalSeconds} s, run {run}: {fault.Name}");
+                await Console.Error.WriteLineAsync($"{contender.Name}, keepalive {keepalive.TotalSeconds} s, run {run}: {fault.Name}", cancellationToken);
                 await measurement.RunAsync(fault, report.Of(keepalive, fault.Name, contender.Name), report.Of(keepalive, $"failback after {fault.Name}", contender.Name), cancellationToken);
             }
         }

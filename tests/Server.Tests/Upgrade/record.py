@@ -20,8 +20,8 @@ from xml.etree import ElementTree
 checkout, portal, out = (Path(a).resolve() for a in sys.argv[1:])
 work = Path(tempfile.mkdtemp(prefix="record"))
 server = ["dotnet", portal / "ClusterPortal.Server.dll"]
-agent = ["dotnet", checkout / "Agent/Host/bin/Release/net10.0/clusterportal-agent.dll"]
-cli = ["dotnet", checkout / "Client/Cli/bin/Release/net10.0/clusterportal.dll"]
+agent = ["dotnet", checkout / "Agent/Host/bin/Release/net11.0/clusterportal-agent.dll"]
+cli = ["dotnet", checkout / "Client/Cli/bin/Release/net11.0/clusterportal.dll"]
 URL, PASSWORD, NODES, WEB = "http://127.0.0.1:5080", "a password of the release", ["a", "b", "c"], "/api/v1/clusters/web"
 processes, namespaces, admin = [], [], None
 

@@ -31,7 +31,7 @@ internal sealed class RunFileOptions
         if (parsed.GetValue(Topology) is not { } topology || parsed.GetValue(Secret) is not { } secret)
             throw new AgentException("Give both --file and --secret-file.", ExitCodes.Usage);
         var change = new FileChange(StateDirectory.Open(stateDirectory), new(topology, secret), Console.Error, time);
-        await Console.Out.WriteAsync(await change.TryAsync(cancel));
+        await Console.Out.WriteAsync(await change.TryAsync(cancel), CancellationToken.None);
         return ExitCodes.Ok;
     }
 }

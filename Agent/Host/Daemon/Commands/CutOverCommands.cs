@@ -89,7 +89,8 @@ internal sealed class CutOverCommands(
             _steps[step] = (result, LeaseClock.Now);
         }
 
-        if (await Task.WhenAny(result, Task.Delay(LongestAnswer, TimeProvider.System)) != result)
+        await ((Task)result).WaitAsync(LongestAnswer, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!result.IsCompleted)
             return UnderWay;
         lock (_steps)
             _steps.Remove(step);

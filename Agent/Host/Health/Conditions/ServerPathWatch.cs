@@ -88,7 +88,7 @@ internal sealed class ServerPathWatch(string node, RelayClient relay, IBalancer 
 
     private void Poll()
     {
-        var answered = _guard.Run(Ask, failed: _ => []);
+        var answered = _guard.Run(Ask, failed: _ => [with(StringComparer.Ordinal)]);
         lock (_lock)
         {
             foreach (var (name, group) in _groups)
@@ -105,7 +105,7 @@ internal sealed class ServerPathWatch(string node, RelayClient relay, IBalancer 
         lock (_lock)
             unreached = [.. _groups.Where(one => ServerPath.FailsEveryCheck(reach.GetValueOrDefault(one.Key)))];
         if (unreached.Count == 0 || board.Latest is not { } own)
-            return [];
+            return [with(StringComparer.Ordinal)];
         var up = own.Peers.Where(peer => peer.Up).Select(peer => peer.Node).ToList();
         var asked = unreached.SelectMany(one => one.Value.Others).Intersect(up, StringComparer.Ordinal);
         var answers = relay.Ask(asked, new(Guid.Empty, UnservedGroups.Verb));

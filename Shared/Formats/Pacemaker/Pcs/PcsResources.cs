@@ -140,7 +140,8 @@ internal sealed class PcsResources(PcsCib cib)
         if (kind is "promotable")
             cib.Assign(clone, PcsCib.Meta, ["promotable=true"]);
         // pcs points constraints at the clone, except those with sets.
-        cib.References([resource.Id]).FindAll(r => r.Name is not "id").ForEach(r => r.Owner.Set(r.Name, clone.Id));
+        cib.References([with(StringComparer.Ordinal), resource.Id])
+            .FindAll(r => r.Name is not "id").ForEach(r => r.Owner.Set(r.Name, clone.Id));
         return clone;
     }
 }
