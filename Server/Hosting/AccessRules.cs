@@ -30,7 +30,7 @@ public static class AccessRules
             .AddPolicy(Roles.Operator, Needs(Roles.Operator))
             .AddPolicy(Roles.Admin, Needs(Roles.Admin))
             .AddPolicy(AgentAuthentication.SchemeName, p => p.AddAuthenticationSchemes(AgentAuthentication.SchemeName).RequireRole(AgentAuthentication.SchemeName))
-            .SetFallbackPolicy(Needs(Roles.Viewer))
+            .SetFallbackPolicy(new([new RoleRequirement(Roles.Viewer) { PassesHubCalls = true }], []))
             .SetDefaultPolicy(Needs(Roles.Viewer));
     }
 

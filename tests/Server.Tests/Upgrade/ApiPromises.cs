@@ -31,6 +31,8 @@ internal static class ApiPromises
                 ? m.Value!.AsArray().SelectMany(choice => Lines(choice, path))
                 : Lines(m.Value, $"{path}/{m.Key}")).Prepend(path),
         JsonArray items => items.SelectMany(i => Lines(i, i is JsonObject named ? $"{path}/{named["name"]}" : path)),
+        // Patch versions of OpenAPI only clarify its text, and its specification tells tools to treat them alike.
+        _ when path == "/openapi" => [$"{path} = {Version.Parse($"{node}").ToString(2)}"],
         _ => [$"{path} = {node?.ToJsonString()}"],
     };
 }
