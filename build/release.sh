@@ -3,6 +3,7 @@
 
 release=$programs/release
 oldest_glibc=2.27
+sysroot_glibc=2.28 # the oldest of conda-forge that has getrandom, which the runtime calls
 declare -A machine_of=([x64]=x86_64 [arm64]=aarch64)
 if [ "$(uname -m)" = aarch64 ]; then host_arch=arm64; else host_arch=x64; fi
 
@@ -24,12 +25,12 @@ runs_on_oldest_glibc() { printf '%s\n' "$(needed_glibc "$1")" "$oldest_glibc" | 
 
 # Prints the folder of an old C library to link against, or nothing where micromamba cannot provide one.
 old_sysroot() { # arch
-  local machine=${machine_of[$1]} prefix=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal/sysroot-$1 name
+  local machine=${machine_of[$1]} prefix=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal/sysroot-$sysroot_glibc-$1 name
   name=sysroot_linux-${machine/x86_64/64}
   if [ ! -e "$prefix/complete" ]; then
     have micromamba || return 0
     rm -rf "$prefix"
-    timeout 300 micromamba create -y -q -p "$prefix" -c conda-forge --no-deps "$name=2.17" >&2 </dev/null || return 0
+    timeout 300 micromamba create -y -q -p "$prefix" -c conda-forge --no-deps "$name=$sysroot_glibc" >&2 </dev/null || return 0
     touch "$prefix/complete"
   fi
   say "$prefix/$machine-conda-linux-gnu/sysroot"

@@ -38,7 +38,7 @@ public sealed partial class MetricsTests(SeventhBackup portal)
         using (var closed = portal.With(token: null))
             await closed.GetAsync("/sign-in");
 
-        var released = portal.Release.Text("metrics.txt").Split('\n')
+        var released = portal.Release.Text("metrics.txt").Split('\n').Select(WithThreadPoolGauges)
             .Where(line => !Occasional.Any(name => line.Contains(name, StringComparison.Ordinal))).ToList();
         // Only the agent of node a is connected, so nobody observes its VIP. The values of the framework's labels depend on the traffic.
         var expected = Shape(released).Where(line => !OtherNodes().IsMatch(line))
@@ -79,6 +79,11 @@ public sealed partial class MetricsTests(SeventhBackup portal)
         Assert.Equal(HttpStatusCode.Unauthorized, answer.StatusCode);
         Assert.Equal("application/problem+json", answer.Content.Headers.ContentType?.MediaType);
     }
+
+    /// <summary>.NET 10 exported two values that also fall as counters. The changelog gives their new names.</summary>
+    private static string WithThreadPoolGauges(string line) =>
+        ((string[])["dotnet_thread_pool_queue_length", "dotnet_thread_pool_thread_count"])
+            .Aggregate(line, (text, name) => text.Replace($"{name}_total counter", $"{name} gauge").Replace($"{name}_total", name));
 
     /// <summary>Types, the whole series of our own metrics, and the label names, bucket bounds and Booleans of the framework's.</summary>
     private static IEnumerable<string> Shape(IEnumerable<string> lines) => lines.SelectMany<string, string>(line =>
