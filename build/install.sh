@@ -9,6 +9,17 @@ check_sdk() {
   export DOTNET_ROOT DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 }
 
+# For a subshell that builds the previous release, whose global.json asks for an older SDK.
+use_previous_sdk() {
+  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal/dotnet-$previous_sdk
+  ! dotnet --list-sdks | grep -q "^$previous_sdk\." || return 0
+  if [ ! -x "$prefix/lib/dotnet/dotnet" ]; then
+    have micromamba || fail "The previous release builds with the .NET SDK $previous_sdk: install that, or micromamba, which fetches it."
+    timeout 300 micromamba create -y -q -p "$prefix" -c conda-forge "dotnet=$previous_sdk" </dev/null
+  fi
+  export DOTNET_ROOT=$prefix/lib/dotnet PATH=$prefix/lib/dotnet:$PATH
+}
+
 # Debian's own Node.js is too old for the tools of the tests.
 check_node() {
   have npm && node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' && return

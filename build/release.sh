@@ -76,7 +76,7 @@ compile_release() { # program, arch
   read -ra sources <<<"${sources_of[$1]}"
   fingerprint=$(dotnet --list-sdks; say "$sysroot ${options[*]}"
     content_hash "${sources[@]}" Shared "$root"/Directory.* global.json build/release.{sh,targets} \
-      build/packaging/{link,yield.c,tool-call.c,packed-tables.c})
+      build/packaging/{link,yield.c,tool-call.c,open-files.c,packed-tables.c})
   [ "$(cat "$folder.stamp" 2>/dev/null)" != "$fingerprint" ] || return 0
   step "Compiling the released $1 for $2 (a few minutes)"
   rm -rf "$folder" "$folder.stamp"

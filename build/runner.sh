@@ -45,7 +45,7 @@ run_project() {
     --logger "trx;LogFileName=$name.trx" "$@" || status=$?
   say "--- $project, $(($(now) - began)) s"
   grep -v -e '^Test run for ' -e '^A total of ' -e '^VSTest version' -e '^Starting test execution' -e '^Results File' -e '^$' \
-    -e 'All tests finished running' -e '^\[xUnit.net [0-9:.]*\]   .*[^]]$' "$results/$name.log" | tail -n 400 || true
+    -e '^VSTEST_ARTIFACTS_DIRECTORY' -e 'All tests finished running' -e '^\[xUnit.net [0-9:.]*\]   .*[^]]$' "$results/$name.log" | tail -n 400 || true
   grep -so 'Simulated: [^<]*' "$results/$name.trx" || true # how many histories ran
   ran_to_end "$status" "$results/$name.log" "$results/$name.trx" || touch "$results/$name.crashed"
 }

@@ -82,6 +82,8 @@ publish_previous_agent() {
     source=$(mktemp -d)
     trap 'rm -rf "$source"' EXIT
     git -C "$root" archive "$previous_release" | tar -x -C "$source" || fail "This needs the commit $previous_release: use a full clone."
+    use_previous_sdk
+    cd "$source" || exit # global.json counts only from the working directory
     dotnet publish "$source/Agent/Host" -c Release -nologo -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet \
       -p:RunAnalyzers=false -p:Native=true -p:CppCompilerAndLinker=gcc </dev/null
   )

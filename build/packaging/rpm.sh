@@ -13,7 +13,6 @@ Packager: $maintainer
 AutoReqProv: no
 Requires: glibc >= $glibc
 Requires: (libssl.so.3()(64bit) or libssl.so.1.1()(64bit))
-Requires(pre): grep
 Recommends: ca-certificates
 TEXT
   # SUSE calls tzdata "timezone". A file of it cannot be required instead, because zypper does not load the repositories' file lists.
