@@ -20,7 +20,8 @@ package_previous_release() {
     git clone --quiet --no-checkout "$root" "$source"
     git -C "$source" checkout --quiet "$commit" || fail "This needs the commit $commit: use a full clone."
     use_previous_sdk
-    "$source/portal" package --arch "$host_arch"
+    cd "$source" || exit # global.json counts only from the working directory
+    ./portal package --arch "$host_arch"
     rm -rf "$folder"
     install -D -m 644 -t "$folder" "$source"/out/packages/*.deb
     : >"$folder/$commit"

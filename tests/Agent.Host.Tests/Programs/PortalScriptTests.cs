@@ -19,6 +19,19 @@ public sealed class PortalScriptTests : IDisposable
     }
 
     [Theory]
+    [InlineData("flags : fpu cx16 popcnt sse4_2", 0)]
+    [InlineData("flags : fpu cx16 sse4a hypervisor", 1)]
+    [InlineData("Features : fp asimd", 0)]
+    public async Task A_package_refuses_a_processor_that_cannot_run_it(string features, int exitCode)
+    {
+        await File.WriteAllTextAsync(_folder["cpuinfo"], $"processor : 0\n{features}\n");
+
+        var said = await ShellAsync(exitCode, $"sed s,/proc/cpuinfo,{_folder["cpuinfo"]}, build/packaging/check-processor | sh -e 2>&1");
+
+        Assert.Equal(exitCode != 0, said.Contains("this one lacks popcnt", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("soak", "simulate")]
     [InlineData("bench", "failover")]
     [InlineData("demo", "link")]
