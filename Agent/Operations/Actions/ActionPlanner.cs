@@ -70,6 +70,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         OperationKind.OutOfService or OperationKind.InService when NamedMachine.Plan(request, _view, Reserves) is { } answer => answer,
         OperationKind.OutOfService => ForNode(node => new OutOfServicePlanner(_view, node, Reserves, Leaving).Plan()),
         OperationKind.InService => ForNode(node => new InServicePlanner(_view, node).Plan()),
+        _ when !HasBegun && MaintenanceRefusal.Of(request, _view) is { } refusal => Answers.Not<ActionPlan>(Codes.Conflict, refusal),
         OperationKind.Standby => ForNode(Standby),
         OperationKind.Online when HeldByObserver() is { } holder => Answers.Not<ActionPlan>(Codes.Conflict,
             $"{holder} still observes and runs groups that this node would start again. Use take-over, or bring {holder} online first."),

@@ -13,9 +13,6 @@ internal static class MovePlanner
     {
         if (!group.IsWanted)
             return $"{group.Name} cannot move, because it is stopped, unmanaged or empty.";
-        var frozen = group.Owners.FirstOrDefault(owner => owner != target && view.ReportOf(owner)!.Membership.Maintenance);
-        if (frozen is not null)
-            return $"{group.Name} cannot move, because {frozen} is in maintenance. Run end-maintenance first.";
         var isCertain = ExclusionOf(group, target) is { } excluded && IsConfirmed(excluded, group.Name, view.ReportOf(target));
         return isCertain ? Obstacle(group, target) : null;
     }

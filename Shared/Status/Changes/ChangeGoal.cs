@@ -86,12 +86,17 @@ public sealed class ChangeGoal(ClusterView before, TopologyPlan plan, long revis
     /// <summary>For a group that keeps running without some of its resources.</summary>
     private static Pending? StillShrinking(ClusterView now, GroupView group, string node, GroupReport report)
     {
+        if (report.DeferredEdit is not null)
+            return Deferred(group);
         var hasSurplus = report is { RunsUpTo: { } last, DeferredEdit: null, Error: null, MissingVips: null }
             && group.Enabled.Resources is [.., var final] && final.Name == last;
         return hasSurplus || report.State == GroupState.Stopping
             ? new($"{group.Name} is still stopping resources on {node}", Prospect.UnderWay)
             : FailedStop(now, node, report);
     }
+
+    private static Pending Deferred(GroupView group) =>
+        new($"{group.Name} keeps its previous resources until the cluster manages it again.", Prospect.Faulty);
 
     /// <summary>An owner lists all VIPs of its revision, also those that it still probes.</summary>
     private static bool Runs(ClusterView now, GroupView group, List<(string Kind, string Subject)> parts)
@@ -183,7 +188,7 @@ public sealed class ChangeGoal(ClusterView before, TopologyPlan plan, long revis
     private Pending WhyUnstarted(ClusterView now, GroupView group)
     {
         if (AwaitsEdit(group))
-            return new($"{group.Name} keeps its previous resources until the cluster manages it again.", Prospect.Faulty);
+            return Deferred(group);
         var owners = group.Owners.Select(owner => now.ReportOf(owner)!);
         var obstacle = owners.SelectMany(owner => owner.Conditions, (owner, condition) => (owner.Node, Condition: condition))
             .FirstOrDefault(on => on.Condition is { RulesOut: true, Kind: ConditionReport.HostKind } && on.Condition.Group == group.Name);

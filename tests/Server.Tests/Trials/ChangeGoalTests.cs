@@ -51,6 +51,16 @@ public sealed class ChangeGoalTests
         Assert.Equal((null, false), After(minutes: 1, longer, State(longer, GroupState.Started)));
     }
 
+    [Fact]
+    public void A_removal_is_not_met_while_a_maintenance_defers_it()
+    {
+        var shorter = With(group => group with { Resources = [.. group.Resources.Skip(1)] });
+        var deferred = State(shorter, GroupState.Started)
+            .With("lb1", r => r with { Groups = [r.Groups[0] with { DeferredEdit = new(Unchanged: 0, []) }] });
+
+        Assert.Equal(("vip keeps its previous resources until the cluster manages it again.", true), After(minutes: 1, shorter, deferred));
+    }
+
     private static ClusterTopology With(Func<Group, Group> edit) => Running with { Groups = [edit(Running.Groups[0])] };
 
     /// <summary>All nodes have revision 2, and lb1 reports this of the group.</summary>
