@@ -16,7 +16,6 @@ without_proxy=(env -u http_proxy -u https_proxy -u all_proxy -u HTTP_PROXY -u HT
 # The commit of the release from which the tests upgrade.
 # shellcheck disable=SC2034 # as above
 previous_release=6cad9800
-previous_sdk=10
 
 say() { printf '%s\n' "$*"; }
 step() { printf '\n==> %s\n' "$*"; }

@@ -11,6 +11,7 @@ check_sdk() {
 
 # For a subshell that builds the previous release, whose global.json asks for an older SDK.
 use_previous_sdk() {
+  local previous_sdk=10
   local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal/dotnet-$previous_sdk
   ! dotnet --list-sdks | grep -q "^$previous_sdk\." || return 0
   if [ ! -x "$prefix/lib/dotnet/dotnet" ]; then
