@@ -15,8 +15,9 @@ check_sources() {
   shellcheck --external-sources --check-sourced build/databases/{run,recording} build/stock-kernel/{as,demo,director,agent-tests,precompile}
   shellcheck build/empty-demo build/demo/client build/guides/{arm64-init,numbered-setup} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{check-processor,link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
-  shellcheck build/guides/rocky-files/*
+  shellcheck build/guides/rocky-files/* build/faults/instruments/alert
   check_lab_types
+  check_fault_table
   check_collection
   check_workflows
 }
@@ -32,6 +33,13 @@ check_lab_types() {
     build/guides/{arm64,fence_machines,kinds,kubernetes,numbered,qemu,rocky}.py build/ledger/{draws,mistakes,servers}.py
   MYPYPATH=build/guides mypy --check-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
     build/neglect/{run,*.py}
+  MYPYPATH=build/guides:build mypy --disallow-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
+    --scripts-are-modules build/faults/{run,manual,*.py} build/faults/instruments/{client,crowd,inbox,shop}
+}
+
+check_fault_table() {
+  PYTHONPATH=build/faults:build/guides:build /usr/bin/python3 -B -m unittest --quiet test_judge
+  build/faults/manual | diff docs/faults.md - || fail "docs/faults.md is stale. Run: build/faults/manual > docs/faults.md"
 }
 
 # Debian has no actionlint.

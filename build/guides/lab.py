@@ -80,6 +80,11 @@ class Lab:
         self.load()
         for host in self.hosts.values():
             host.create()
+        self.start_router(keep)
+
+    def start_router(self, keep: bool) -> None:
+        for leftover in ("ready", "network"):
+            (self.folder / leftover).unlink(missing_ok=True)
         log = self.folder / "router.log"
         self.group.start(log, sys.executable, "-B", HERE / "router.py", self.name, "self" if keep else str(os.getpid()))
         wait_for(120, lambda: (self.folder / "ready").exists() or not self.group.runs(), "The lab's router does not start.")

@@ -1,0 +1,140 @@
+"""Plays one cell in a fresh copy of its set-up, and notes what happens. It judges nothing."""
+import contextlib
+import threading
+import time
+from collections.abc import Callable, Iterator
+
+from cluster import Cluster
+from fault import Scene
+from installation import Installation
+from observation import Observation, Status
+from page import Failure
+from processes import wait_for
+from table import Cell, Struck
+from traffic import Traffic
+
+START_SECONDS = 180
+RECOVERY_SECONDS = 60
+STATUS_INTERVAL = 2
+# A problem is sent when it has lasted 15 s, and an event after a few seconds.
+DELIVERY_SECONDS = 20
+# The nodes test the VIP every 5 s, and only a test that has once worked can report an outage.
+CALM_SECONDS = 6
+# An alert's fault begins at the last heartbeat or good check, which is before the strike.
+LEAD_SECONDS = 3
+
+
+def within(seconds: float, condition: Callable[[], bool]) -> bool:
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(1)
+    return True
+
+
+def warnings(status: Status) -> set[str]:
+    return {problem.code for problem in status.problems if problem.severity != "info"}
+
+
+class Trial:
+    def __init__(self, installation: Installation, cell: Cell) -> None:
+        self.installation = installation
+        self.cell = cell
+        self.cluster = Cluster(installation.lab, cell.setup)
+        self.seen = Observation(node="")
+        self.traffic = Traffic(self.cluster, self.seen)
+
+    def play(self) -> Observation:
+        self.installation.restore()
+        self.await_health()
+        with self.traffic.flowing():
+            wait_for(START_SECONDS, self.traffic.is_served, "The client is not served before the fault.")
+            with self.traffic.watched():
+                self.strike(self.set_scene())
+        self.seen.rows = self.traffic.rows()
+        return self.seen
+
+    def await_health(self) -> None:
+        desk = self.cluster.desk()
+        if not within(START_SECONDS, lambda: self.cluster.status(desk).grade == "good"):
+            raise Failure(f"The cluster is not healthy before the fault: {self.cluster.status(desk)}")
+
+    def set_scene(self) -> Scene:
+        if preferred := self.cell.setup.preferred:
+            wait_for(START_SECONDS, lambda: self.traffic.active == preferred, f"The VIP does not go to {preferred}.")
+        active = self.traffic.active
+        backups = [node for node in self.cell.setup.candidates if node != active]
+        if self.cell.struck is Struck.ALONE:
+            self.take_out(backups)
+        time.sleep(CALM_SECONDS - LEAD_SECONDS)
+        if self.cell.struck is not Struck.ALONE:
+            self.await_health()
+        wait_for(START_SECONDS, self.traffic.is_served, "The client is not served before the fault.")
+        if self.traffic.active != active:
+            raise Failure("The VIP has moved before the fault.")
+        node, other = (backups[0], active) if self.cell.struck is Struck.BACKUP else (active, backups[0])
+        return Scene(self.cluster, self.installation.disks, node, other, self.cell.fault.seconds)
+
+    def take_out(self, nodes: list[str]) -> None:
+        """Waits for the alert about that too, so that it does not count as the fault's."""
+        began = time.monotonic()
+        first, *others = nodes
+        self.cluster.run(first, self.cell.setup.take_out)
+        for node in others:
+            # Two nodes of three cannot be out of service, because they could then be switched off.
+            self.cluster.run(node, "clusterportal standby --allow interruption")
+        within(DELIVERY_SECONDS, lambda: bool(self.cluster.messages(began)))
+
+    def strike(self, scene: Scene) -> None:
+        seen = self.seen
+        seen.node = scene.host.name
+        before = self.cluster.status(self.cluster.desk(seen.node))
+        earlier_incidents = self.cluster.incidents(self.cluster.desk(seen.node))
+        earlier_fencings = len(self.cluster.fenced())
+        seen.moves.clear()
+        seen.began = time.monotonic()
+        with self.asking_status():
+            time.sleep(LEAD_SECONDS)
+            seen.struck = time.monotonic()
+            self.cell.fault.play(scene)
+            seen.repair_began = scene.repair_began
+            seen.repaired = time.monotonic()
+            seen.has_recovered = within(RECOVERY_SECONDS, lambda: self.has_recovered(before))
+            within(DELIVERY_SECONDS, self.is_all_told)
+        seen.ended = time.monotonic()
+        desk = self.cluster.desk(seen.node)
+        seen.fenced = self.cluster.fenced()[earlier_fencings:]
+        seen.messages = self.cluster.messages(seen.began)
+        seen.incidents = [one for key, one in self.cluster.incidents(desk).items() if key not in earlier_incidents]
+        seen.events = self.cluster.events(desk, seen.began)
+
+    def has_recovered(self, before: Status) -> bool:
+        """One look is not enough, because the cluster may not have noticed the fault yet."""
+        recent = [status for status in self.seen.statuses[-3:] if status.at > self.seen.repaired]
+        are_as_before = [status.grade == before.grade and warnings(status) <= warnings(before) for status in recent]
+        return are_as_before == [True] * 3 and self.traffic.is_served()
+
+    def is_all_told(self) -> bool:
+        kinds = [message.kind for message in self.cluster.messages(self.seen.began)]
+        if "problem" in kinds:
+            return kinds[-1] == "end"
+        return bool(kinds) or not self.seen.moves
+
+    @contextlib.contextmanager
+    def asking_status(self) -> Iterator[None]:
+        done = threading.Event()
+
+        def ask() -> None:
+            while not done.wait(STATUS_INTERVAL):
+                self.seen.statuses.append(self.cluster.status(self.cluster.desk(self.seen.node)))
+
+        asker = threading.Thread(target=ask)
+        asker.start()
+        try:
+            yield
+            if not asker.is_alive():
+                raise Failure("The status is no longer watched.")
+        finally:
+            done.set()
+            asker.join()
