@@ -144,6 +144,12 @@ public static class NodeWarning
     /// <summary>Within the last minute, the agent missed a deadline by more than half a keepalive.</summary>
     public const string LoopLate = "loop-late";
 
+    /// <summary>
+    /// The machine <see href="agent.md#a-machine-that-can-start-no-process">can start no process or thread</see>. Its services go on,
+    /// but the agent cannot monitor, start or stop them.
+    /// </summary>
+    public const string CannotFork = "cannot-fork";
+
     /// <summary>A drill is dropping heartbeats from these peers.</summary>
     /// <remarks>peers</remarks>
     public const string Drill = "drill";

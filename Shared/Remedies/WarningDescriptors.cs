@@ -127,6 +127,9 @@ public static class WarningDescriptors
             + $"Otherwise end the cause that the server names, such as a full disk, a memory limit or a read-only setting."),
         new(NodeWarning.DiskRefuses, Warning, WholeNode,
             $"Free some space in the agent's state directory, or remount its file system read-write."),
+        new(NodeWarning.CannotFork, Warning, WholeNode,
+            $"End the program that has too many processes or threads, or raise the limit: \"TasksMax\" of a unit or slice, "
+            + $"\"pids.max\" of a container, or \"kernel.pid_max\"."),
         new(NodeWarning.DiskLow, Warning, WholeNode, $"Free some space on the file system of the agent's state directory."),
         new(NodeWarning.StateUnwritable, Warning, WholeNode,
             $"Repair the disk of the state directory, remount it read-write, or free some space."),

@@ -40,6 +40,14 @@ public sealed record ResourceWord(ResourceCondition Condition, Sentence Detail)
     /// <value>It counts as running, so nothing restarts, but it may not serve.</value>
     public bool IsImpaired { get; private init; }
 
+    /// <value>The question could not be put. That proves no stop, and to a recurring monitor it is no failure.</value>
+    public bool IsUnasked { get; private init; }
+
+    /// <value>Its status program has used up its time. The resource may hang, or only that program.</value>
+    public bool HasTimedOut { get; init; }
+
+    public static ResourceWord Unasked(Sentence why) => Unknown(why) with { IsUnasked = true };
+
     public static ResourceWord Impaired(Sentence detail) => Running(detail) with { IsImpaired = true };
 
     public static ResourceWord NotInstalled(Sentence detail) => Unknown(detail) with { CannotRun = true };
@@ -49,6 +57,15 @@ public sealed record ResourceWord(ResourceCondition Condition, Sentence Detail)
     public static ResourceWord Stopped(Sentence detail) => new(ResourceCondition.Stopped, detail);
 
     public static ResourceWord Unknown(Sentence detail) => new(ResourceCondition.Unknown, detail);
+
+    /// <summary>For a recurring monitor that has found the resource running until now.</summary>
+    /// <param name="isServed">Whether the group answers its clients. It is only called after a timeout.</param>
+    public ResourceWord AfterRunning(Func<bool> isServed)
+    {
+        if (IsUnasked)
+            return Impaired($"it cannot be monitored: {Detail}");
+        return HasTimedOut && isServed() ? Impaired($"its VIP answers, but it cannot be monitored: {Detail}") : this;
+    }
 
     public GroupFailure AsFailure(string group, string resource) =>
         new(group, resource, Detail) { NeedsAnotherNode = Unreachable, IsStrayPrimary = IsStrayPrimary };

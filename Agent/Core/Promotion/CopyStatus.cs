@@ -62,6 +62,8 @@ public sealed class CopyStatus
             $"{Name}: no write succeeds. Standbys that replicate: {primary.ReadyStandbys}, needed: {primary.NeededStandbys}"),
         { IsUnwell: true, Phase: CopyPhase.Behind, Reading.IsStreaming: true } =>
             NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it does not keep up with the primary"),
+        { IsUnwell: true, Phase: CopyPhase.Behind, Reading: null } =>
+            NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: its position is unknown, because the agent gets no answer from it"),
         { IsUnwell: true, Phase: CopyPhase.Behind } =>
             NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it receives nothing from the primary"),
         { IsLate: true, Reading: { } reading } when Deadlock() is { } why => NoCurrentCopy(why, reading.Position),

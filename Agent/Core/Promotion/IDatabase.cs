@@ -27,6 +27,8 @@ public interface IDiskDatabase : IDatabase
 {
     Routine<DataFiles> LookAtFiles();
 
+    Routine<ServerPulse> TakePulse();
+
     Routine<ControlFile> ReadControlFile();
 
     /// <summary>Makes the server, as primary, wait for one of these standbys. That outlasts its restart.</summary>
@@ -74,6 +76,9 @@ public enum ServerCondition
 
     /// <summary>The server turns new clients away, and so does not tell its role.</summary>
     Refusing,
+
+    /// <summary>The machine is too sick to put the question, so the silence is not the server's.</summary>
+    Unasked,
 }
 
 /// <param name="Complaint">The server's own words about a refused connection or its settings; empty if it has none.</param>

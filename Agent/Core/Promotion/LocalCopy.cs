@@ -269,6 +269,8 @@ internal sealed class LocalCopy
         var end = await _monitor.Run(call, State, cancellation);
         if (cancellation.IsCancellationRequested || !Session.IsOnline)
             return Word;
+        if (end.Word.IsUnasked && IsHealthy)
+            return KeepStage(end.Word);
         _since = since;
         Take(end, Stage);
         return Word;
@@ -341,6 +343,13 @@ internal sealed class LocalCopy
         _proof.OnSeen(Word.Condition);
         Enter(before.AfterMonitor(monitor, IsHeld));
         Record();
+    }
+
+    private ResourceWord KeepStage(ResourceWord unasked)
+    {
+        Word = unasked.AfterRunning(isServed: () => false);
+        Host.Changed();
+        return Word;
     }
 
     private void Enter(CopyStage stage) => _turns.Change(State with { Role = stage.Role, Failed = stage.Failed });

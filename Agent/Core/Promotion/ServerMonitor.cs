@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Routines;
@@ -7,7 +8,7 @@ namespace ClusterPortal.Agent.Core.Promotion;
 
 /// <summary>
 /// Runs the OCF agent's monitor, and lets a database server overrule a failure. Those monitors also fail for a mistyped file that no
-/// server has loaded, or for want of a free connection.
+/// server has loaded, for want of a free connection, or on a machine that is too slow to run them.
 /// </summary>
 internal sealed class ServerMonitor(ICopyHost host, AgentCalls calls, AttributeSession session)
 {
@@ -37,8 +38,23 @@ internal sealed class ServerMonitor(ICopyHost host, AgentCalls calls, AttributeS
         {
             (ServerCondition.Primary, _) or (ServerCondition.Refusing, CopyRole.Primary) => new(OcfExit.DegradedPromoted, warning),
             (ServerCondition.Standby, _) or (ServerCondition.Refusing, CopyRole.Secondary) => new(OcfExit.Degraded, warning),
+            (ServerCondition.Silent or ServerCondition.Unasked, not null) =>
+                await Excuse(answer, result.Word, call.Longest) is { } why ? new(ExitCode: null, ResourceWord.Unasked(why)) : result,
             _ => result,
         };
+    }
+
+    /// <summary>Why a server's silence is no failure; null: nothing shows that it works, although it could have answered.</summary>
+    private async Routine<Sentence?> Excuse(ServerAnswer answer, ResourceWord monitor, TimeSpan timeout)
+    {
+        var pulse = host.Database is IDiskDatabase disk ? await disk.TakePulse() : ServerPulse.None;
+        if (pulse.IsSuspended)
+            return null;
+        if (monitor.IsUnasked)
+            return monitor.Detail;
+        if (answer.Condition == ServerCondition.Unasked)
+            return $"this machine is too slow to run its programs, or to look up users";
+        return pulse.SinceLogWritten < timeout / 2 ? (Sentence)$"the server gives no answer, but still writes its log" : null;
     }
 
     /// <summary>A slow server gets the monitor's whole timeout, however early the OCF agent gave up. A stop does not wait for it.</summary>

@@ -11,6 +11,7 @@ using ClusterPortal.Agent.Host.Inspection.Readiness;
 using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Fencing;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
@@ -58,6 +59,7 @@ internal static partial class RunCommand
             if (parsed.GetValue(fromFile.Once))
                 return await fromFile.ApplyOnceAsync(parsed, parsed.GetRequiredValue(directory), time, cancel);
             NativeHeap.LimitArenas();
+            ThreadKeeper.Begin();
             using var stop = new StopSignals();
             AgentSettings Read() => SettingsOption.Read(parsed.GetValue(config), parsed.GetRequiredValue(directory)).With(
                 parsed.GetValue(watchdog), parsed.GetResult(seconds) is { Implicit: false } ? parsed.GetValue(seconds) : null)

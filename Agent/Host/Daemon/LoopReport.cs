@@ -21,6 +21,8 @@ internal sealed class LoopReport(LoopLifecycle loop, NodeCommands commands, Disk
                 warnings.Add(NodeWarning.Of(NodeWarning.Drill, $"{string.Join(", ", peers)}"));
         }
 
+        if (ThreadKeeper.IsShort)
+            warnings.Add(NodeWarning.CannotFork);
         warnings.AddRange(disk.Warnings);
         if (loop.WatchdogRefusal is { } refusal)
             warnings.Add(NodeWarning.Of(NodeWarning.WatchdogRefused, $"{refusal}"));

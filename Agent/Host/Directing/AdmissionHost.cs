@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Ipvs;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -63,16 +64,11 @@ internal sealed class AdmissionHost(IKernel kernel, IIpvs ipvs, HealthMonitor he
     public void Start(AdmissionTest test, Action<ServerResult> finish)
     {
         var attempts = new ServerTest(kernel, ipvs, test.Service, _names);
-        var thread = new Thread(() =>
+        _ = Threads.Start("self-test", () =>
         {
             var result = test.Run(attempts.Run);
             post(() => finish(result));
-        })
-        {
-            Name = "self-test",
-            IsBackground = true,
-        };
-        thread.Start();
+        });
     }
 
     public void Withhold(DeclaredService declared, RealServer server, Withholding? reason) =>

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Ipvs;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
@@ -18,8 +19,8 @@ internal sealed class ConnectionLister(string node, IIpvs ipvs, Func<ClusterTopo
     private readonly Lock _reading = new();
 
     /// <summary>On an ordinary thread of its own, which every real-time thread preempts.</summary>
-    public Task<CommandResult> ListForPortalAsync(AgentCommand command) => Task.Factory.StartNew(
-        () => List(command, LongestForPortal), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    public Task<CommandResult> ListForPortalAsync(AgentCommand command) => Threads.Call(
+        "connections", () => List(command, LongestForPortal));
 
     public CommandResult ListForMember(AgentCommand command) => List(command, LongestForMember);
 

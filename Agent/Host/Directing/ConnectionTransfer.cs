@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Directing;
@@ -56,7 +57,7 @@ internal sealed partial class ConnectionTransfer : IDisposable
         SyncChannel channel, Func<IReadOnlySet<string>, IEnumerable<SyncEntry>> entries, Action received, SyncPeers peers, ILogger log)
     {
         (_channel, _entries, _received, _peers, _log) = (channel, entries, received, peers, log);
-        new Thread(Receive) { Name = "sync receiver", IsBackground = true }.Start();
+        _ = Threads.Start("sync receiver", Receive);
     }
 
     /// <summary>The groups for which this node answers requests.</summary>

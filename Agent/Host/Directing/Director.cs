@@ -7,6 +7,7 @@ using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
@@ -218,8 +219,8 @@ public sealed partial class Director : IAsyncDisposable
             return Task.FromResult(CommandResult.Refused($"{_node} is not a director of the service {service}."));
         if (!_selfTests.Forwards || !_hasTable)
             return Task.FromResult(CommandResult.Refused($"IPVS is not available on {_node}, so the test cannot run."));
-        return Task.Factory.StartNew(new SelfTest(_kernel, _ipvs, declared, services.Nodes) { Only = server, Traffic = traffic ?? [] }.Run,
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var test = new SelfTest(_kernel, _ipvs, declared, services.Nodes) { Only = server, Traffic = traffic ?? [] };
+        return Threads.Call("self-test", test.Run);
     }
 
     /// <summary>The table as it is now.</summary>

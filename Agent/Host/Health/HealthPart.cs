@@ -27,6 +27,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
         Func<NodeReport> report)
     {
         var host = state.Host;
+        resources.Programs.IsServed = new OwnVips(state.Node, state.Topology, host.Time).Answer;
         _pings = new(host.Ping, state.Events, state.Loop.Post);
         _verifier = host.VipClient is not { } open ? null
             : new(state.Node, open(), new(host.State, state.Disk), host.Time, state.Board.Changed, state.Log<VipVerifier>())

@@ -46,6 +46,9 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     /// <value>Called on another thread when a resource that was found running at the agent's start has been stopped.</value>
     public Action<string, Resource>? LeftOverStopped { get; init; }
 
+    /// <value>Asks whether that group's VIP answers as it would a client. It may take some seconds.</value>
+    public Func<string, CancellationToken, bool> IsServed { get; set; } = (_, _) => false;
+
     /// <value>Null: nothing is recorded for the next process.</value>
     public StartedResources? Started { get; init; }
 
@@ -248,6 +251,8 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             var word = Control(resource).Ask(cancellation);
             if (resource.Has(ResourceTraits.RoutingEntry) && word?.Condition is ResourceCondition.Stopped)
                 word = Restore(group, resource, cancellation);
+            if (monitoring.Well)
+                word = word?.AfterRunning(() => IsServed(group, cancellation));
             if (cancellation.IsCancellationRequested || word is null)
                 return;
             var runs = word.Condition is ResourceCondition.Running;

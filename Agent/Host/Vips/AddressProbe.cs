@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 
@@ -27,9 +28,8 @@ internal static class AddressProbe
         IKernel kernel, IEnumerable<InterfaceAddress> addresses, IReadOnlyList<InterfaceAddress> own)
     {
         var links = addresses.Distinct().Take(MostAddresses).GroupBy(a => a.Interface, StringComparer.Ordinal).Take(MostInterfaces)
-            .Select(same => (Addresses: same, Answers: Task.Factory.StartNew(
-                () => OnLink(kernel, same.Key, [.. same.Select(a => a.Address)], own),
-                CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)))
+            .Select(same => (Addresses: same, Answers: Threads.Call(
+                "address probe", () => OnLink(kernel, same.Key, [.. same.Select(a => a.Address)], own))))
             .ToList();
         return links.SelectMany(link => link.Addresses, (link, address) => (address, link.Answers))
             .ToDictionary(one => one.address, one => one.Answers.Result.GetValueOrDefault(one.address.Address));

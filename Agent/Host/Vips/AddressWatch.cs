@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Vips;
@@ -14,7 +15,7 @@ internal sealed partial class AddressWatch(IKernel kernel, Worker worker, Action
     private readonly CancellationTokenSource _end = new();
     private readonly Lock _lock = new();
     private HashSet<int>? _waiting;
-    private Thread? _thread;
+    private Task? _thread;
 
     /// <summary>Calling it again changes nothing.</summary>
     public void Start()
@@ -23,8 +24,7 @@ internal sealed partial class AddressWatch(IKernel kernel, Worker worker, Action
         {
             if (_thread is not null || _end.IsCancellationRequested)
                 return;
-            _thread = new Thread(Run) { Name = "addresses", IsBackground = true };
-            _thread.Start();
+            _thread = Threads.Start("addresses", Run);
         }
     }
 
@@ -37,7 +37,7 @@ internal sealed partial class AddressWatch(IKernel kernel, Worker worker, Action
             _end.Cancel();
         }
 
-        if (_thread?.Join(TimeSpan.FromSeconds(2)) != false)
+        if (_thread?.Wait(TimeSpan.FromSeconds(2)) != false)
             _end.Dispose();
     }
 

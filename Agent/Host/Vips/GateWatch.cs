@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 using Microsoft.Extensions.Logging;
 
@@ -14,24 +15,23 @@ internal sealed partial class GateWatch : IDisposable
     private readonly VipFilterControl _gate;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _end = new();
-    private readonly Thread _thread;
+    private Task _thread = Task.CompletedTask;
     private string? _limitation;
     private string? _refusal;
 
     public GateWatch(IGate filter, VipFilterControl gate, ILogger<GateWatch> log)
     {
         (_filter, _gate, _log) = (filter, gate, log);
-        _thread = new Thread(Run) { Name = "filter", IsBackground = true };
     }
 
-    public void Start() => _thread.Start();
+    public void Start() => _thread = Threads.Start("filter", Run);
 
     public void Dispose()
     {
         if (_end.IsCancellationRequested)
             return;
         _end.Cancel();
-        if (!_thread.IsAlive || _thread.Join(TimeSpan.FromSeconds(2)))
+        if (_thread.Wait(TimeSpan.FromSeconds(2)))
             _end.Dispose();
     }
 

@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Remedies;
@@ -172,8 +173,8 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
     private Dictionary<IPAddress, Claimant> Ask(IEnumerable<InterfaceAddress> places, ClusterTopology topology)
     {
         var links = places.Distinct().GroupBy(place => place.Interface, StringComparer.Ordinal).Take(AddressProbe.MostInterfaces)
-            .Select(link => (Places: link, Answers: Task.Factory.StartNew(() => _claimants.Ask(link.Key, [.. link.Select(a => a.Address)]),
-                CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))).ToList();
+            .Select(link => (Places: link, Answers: Threads.Call(
+                "address probe", () => _claimants.Ask(link.Key, [.. link.Select(a => a.Address)])))).ToList();
         var claims = from link in links
                      from place in link.Places
                      where link.Answers.Result.Contains(place.Address)

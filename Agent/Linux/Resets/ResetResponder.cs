@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using ClusterPortal.Agent.Linux.Announce;
 using ClusterPortal.Agent.Linux.Interop;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Linux.Resets;
@@ -23,7 +24,7 @@ public sealed unsafe class ResetResponder : IDisposable
 
     private readonly PacketSocket _socket = new(Asked);
     private readonly EventLoopWaiter _waiter;
-    private readonly Thread _thread;
+    private readonly Task _thread;
     private volatile bool _ended;
 
     /// <param name="resets">Gets a segment's destination just before the reset would be sent.</param>
@@ -45,15 +46,14 @@ public sealed unsafe class ResetResponder : IDisposable
         }
 
         _waiter.Add(_socket.Handle);
-        _thread = new Thread(() => Run(interfaceIndex, resets)) { Name = "reset responder", IsBackground = true };
-        _thread.Start();
+        _thread = Threads.Start("reset responder", () => Run(interfaceIndex, resets));
     }
 
     public void Dispose()
     {
         _ended = true;
         _waiter.Wake();
-        _thread.Join();
+        _thread.Wait();
         _waiter.Dispose();
         _socket.Dispose();
     }

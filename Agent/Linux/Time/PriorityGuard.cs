@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Linux.Interop;
+using ClusterPortal.Agent.Linux.Processes;
 
 namespace ClusterPortal.Agent.Linux.Time;
 
@@ -41,7 +42,8 @@ internal sealed unsafe partial class PriorityGuard
     {
         var guard = new PriorityGuard(priority);
         var ready = new TaskCompletionSource<(int Thread, int Errno)>();
-        new Thread(() => guard.Run(ready), maxStackSize: 256 * 1024) { Name = "guard", IsBackground = true }.Start();
+        if (!Threads.TryStart(new Thread(() => guard.Run(ready), maxStackSize: 256 * 1024) { Name = "guard", IsBackground = true }))
+            ready.SetResult((0, Errno.Again));
         (var thread, errno) = ready.Task.Result;
         if (errno == 0 && (errno = Schedule(thread, RoundRobin, priority + 1)) == 0)
             errno = Schedule(0, RoundRobin, priority);

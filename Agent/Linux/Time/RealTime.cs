@@ -16,6 +16,9 @@ public static class RealTime
     [ThreadStatic]
     private static PriorityGuard? _guard;
 
+    /// <value>Of the calling thread.</value>
+    internal static bool IsRaised => _guard is not null;
+
     /// <summary>
     /// Gives the calling thread SCHED_RR (sched(7)) under a <see cref="PriorityGuard"/>, and keeps the process's used memory from being
     /// swapped out (mlockall(2)). A thread that is raised already keeps its priority.

@@ -36,11 +36,12 @@ internal static class WarningRules
         ? CopyRules.RemedyOfHeldCopy(view, warning)
         : WarningDescriptors.RemedyOf(warning, view.Status.Topology);
 
-    /// <summary>Most warnings explain themselves, but this one only names nodes.</summary>
+    /// <summary>Most warnings explain themselves, but these have no words of their own.</summary>
     private static Sentence Message(string node, string warning) => NodeWarning.CodeOf(warning) switch
     {
         NodeWarning.RecordsUnconfirmed => (Sentence)($"A change of the voters waits for {NodeWarning.DetailOf(warning)}, because the "
             + $"other nodes may lack the latest attributes or DRBD records."),
+        NodeWarning.CannotFork => $"{node} can start no process. Its services go on, but cannot be monitored, started or stopped.",
         _ => $"{node} warns: {warning}",
     };
 

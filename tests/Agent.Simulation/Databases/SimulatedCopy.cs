@@ -28,6 +28,9 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
 
     public CopyMachine Core { get; }
 
+    /// <value>By resource: the last word of its monitor.</value>
+    public Dictionary<string, ResourceWord> Words { get; } = new(StringComparer.Ordinal);
+
     public Instant Now => _machine.Now;
 
     public CopyRating Rating => _cluster.Database!.Clone.Coordinated == true ? Core.Status.Rating
@@ -109,6 +112,9 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
         _machine.Kernel.Records.Add(group, resource);
         _ = Watch(group, resource, resource.MonitorIntervalMs, word =>
         {
+            if (wasWell)
+                word = word.AfterRunning(isServed: () => false);
+            Words[resource.Name] = word;
             if (wasWell && word.Condition != ResourceCondition.Running)
                 failed(word.AsFailure(group, resource.Name));
             wasWell = word.Condition == ResourceCondition.Running;

@@ -48,8 +48,10 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
     {
         if (call.Verb != "monitor")
             cluster.Pause?.NoteHarm($"{server.Machine.Name} calls {call.Verb} for {Clone.Name}");
-        var hangs = server.HangsIn == call.Verb;
-        server.HangsIn = hangs ? null : server.HangsIn;
+        if (server.Sickness == Sickness.NoProcesses)
+            return await Answer(() => new AgentResult(ExitCode: null, ResourceWord.Unasked(Sentence.Verbatim("no process starts"))));
+        var hangs = server.HangsIn == call.Verb || !server.CanBeAsked;
+        server.HangsIn = server.HangsIn == call.Verb ? null : server.HangsIn;
         var takes = hangs ? 2 * call.Longest : Moment(300) + (call.Verb == "start" ? server.Slowness : default);
         int? code = await Spend(takes, call.Longest, cancellation) ? await Act(call, cancellation) : null;
         if (code is null && call.Verb == "promote")
@@ -63,10 +65,13 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public IEnumerable<AttributeValue> Endorse(string node) => [new(CopyAttributes.ScoreKey(Clone.Name, node), "1001")];
 
-    public Routine<CopyReading?> Read() => Answer(() => server is { Runs: true, HasNoFreeConnection: false } ? server.Read() : null);
+    public Routine<CopyReading?> Read() =>
+        Answer(() => server is { Runs: true, HasNoFreeConnection: false, CanBeAsked: true } ? server.Read() : null);
 
     public Routine<ServerAnswer> Ask(TimeSpan longest) => Answer(() => new ServerAnswer(Status switch
     {
+        _ when server.Sickness is Sickness.NoProcesses or Sickness.SlowPrograms => ServerCondition.Unasked,
+        0 or 8 when !server.CanBeAsked => ServerCondition.Silent,
         0 => ServerCondition.Standby,
         8 => ServerCondition.Primary,
         _ => ServerCondition.Failed,
@@ -75,11 +80,14 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
     public Routine<DataFiles> LookAtFiles() =>
         Answer(() => new DataFiles("/data", server.Stamp, server.IsFull ? "/data" : null) { Divergence = server.Divergence });
 
+    public Routine<ServerPulse> TakePulse() =>
+        Answer(() => server.LogWrittenAt == Instant.Past ? ServerPulse.None : new(clock.Now - server.LogWrittenAt));
+
     public Routine<bool> NoteDivergence(Divergence divergence) => Change(() => server.Divergence = divergence);
 
     public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) => Answer(() =>
     {
-        if (server is not { Runs: true, HasNoFreeConnection: false, RefusesSettings: false })
+        if (server is not { Runs: true, HasNoFreeConnection: false, RefusesSettings: false, CanBeAsked: true })
             return false;
         var step = nodes.Count == 0 ? "clears its setting" : "restores its setting";
         cluster.Trace.Write(server.Machine.Name, $"DATABASE {step}");

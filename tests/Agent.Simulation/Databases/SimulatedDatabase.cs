@@ -41,6 +41,9 @@ internal sealed class SimulatedDatabase
     /// <value>True: commits wait for no standby, so a failover may lose the rows that the standbys have not received.</value>
     public bool MayLoseRows { get; set; }
 
+    /// <value>The client writes nothing.</value>
+    public bool IsIdle { get; set; }
+
     public int Acknowledged { get; private set; }
 
     public static SimulatedDatabase? In(Cluster cluster)
@@ -49,7 +52,11 @@ internal sealed class SimulatedDatabase
         return resources.Find(one => one is OcfResource { Type: AgentType }) is OcfResource clone ? new(cluster, clone, resources) : null;
     }
 
-    public void Write(SimulatedServer primary) => primary.Log.Add(++_rows);
+    public void Write(SimulatedServer primary)
+    {
+        primary.Log.Add(++_rows);
+        primary.LogWrittenAt = primary.Machine.Now;
+    }
 
     /// <summary>A primary that shuts down writes a last checkpoint, and sends the rest of its log to those that its VIP reaches.</summary>
     public void Flush()
@@ -97,7 +104,8 @@ internal sealed class SimulatedDatabase
     }
 
     private IEnumerable<SimulatedServer> InReachOf(SimulatedServer primary) => Servers.Where(one =>
-        one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false } && !primary.IsCutOff && one.Identifier == primary.Identifier
+        one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false, Hangs: false } && primary is { IsCutOff: false, Hangs: false }
+        && one.Identifier == primary.Identifier
         && one.Machine.Link == LinkState.Up && _cluster.Network.Open(one.Machine.Index, primary.Machine.Index)
         && _cluster.Network.Open(primary.Machine.Index, one.Machine.Index));
 
@@ -121,7 +129,7 @@ internal sealed class SimulatedDatabase
 
         AcknowledgeLoneWrites();
         Acknowledged = _acknowledged.Count;
-        if (!primary.IsFull && primary.Log.Count < Acknowledged + 3)
+        if (!IsIdle && primary is { IsFull: false, Hangs: false } && primary.Log.Count < Acknowledged + 3)
             Write(primary);
     }
 }

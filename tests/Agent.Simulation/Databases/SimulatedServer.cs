@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation.Databases;
@@ -62,6 +63,16 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     /// </value>
     public string? HangsIn { get; set; }
 
+    public Sickness Sickness { get; set; }
+
+    /// <value>Its processes are stuck, until they are killed.</value>
+    public bool Hangs { get; set; }
+
+    public Instant LogWrittenAt { get; set; } = Instant.Past;
+
+    /// <value>Whether the agent's programs get an answer from it.</value>
+    public bool CanBeAsked => Sickness == Sickness.None && !Hangs;
+
     public bool Runs => machine.Kernel.Services.Contains(database.Clone.Identity);
 
     public bool IsPrimary => machine.Kernel.Services.Contains(database.Role.Identity);
@@ -110,6 +121,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     public void Crash()
     {
         IsStray = false;
+        Hangs = false;
         machine.Kernel.Services.ExceptWith([database.Clone.Identity, database.Role.Identity]);
     }
 
@@ -120,6 +132,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     {
         if (!primary.Has(Log))
             return;
+        LogWrittenAt = primary.Log.Count - lag > Log.Count ? machine.Now : LogWrittenAt;
         Log.AddRange(primary.Log.SkipLast(lag).Skip(Log.Count));
         Forks = [.. primary.Forks.Where(fork => lag == 0 || fork.Offset < (ulong)Log.Count)];
     }
@@ -136,6 +149,8 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public void Repair()
     {
+        Sickness = Sickness.None;
+        Hangs = false;
         IsCutOff = false;
         Lag = 0;
         Setting.Delay = default;

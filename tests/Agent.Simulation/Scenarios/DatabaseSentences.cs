@@ -32,6 +32,12 @@ internal static class DatabaseSentences
         known.Add("a promotion ends the server on {nodes...}", (s, a) => OnEach(s, a[0], server => server.DiesInPromotion = true));
         known.Add("a new database is created on {nodes...}", (s, a) => OnEach(s, a[0], server => server.CreateNewDatabase()));
         known.Add("no connection is free on {node}", (s, a) => On(s, a[0]).HasNoFreeConnection = true);
+        known.Add("no process starts on {nodes...}", (s, a) => OnEach(s, a[0], server => server.Sickness = Sickness.NoProcesses));
+        known.Add("every program is late on {nodes...}", (s, a) => OnEach(s, a[0], server => server.Sickness = Sickness.SlowPrograms));
+        known.Add("every login is late on {nodes...}", (s, a) => OnEach(s, a[0], server => server.Sickness = Sickness.SlowLogins));
+        known.Add("the database of {node} hangs", (s, a) => On(s, a[0]).Hangs = On(s, a[0]).Runs);
+        known.Add("the client stops writing", (s, _) => s.Cluster.Database!.IsIdle = true);
+        known.Add("the client writes again", (s, _) => s.Cluster.Database!.IsIdle = false);
         known.Add("the archiver of {node} hangs", (s, a) => On(s, a[0]).HasHungArchiver = true);
         known.Add("somebody promotes the database on {node}", (s, a) => On(s, a[0]).PromoteByHand());
         known.Add("somebody promotes the running standby on {node}", (s, a) => On(s, a[0]).IsStray = true);
@@ -56,6 +62,9 @@ internal static class DatabaseSentences
         });
         known.Add("the database of {node} warns {words...}", (s, a) => Await(s, "30 s",
             () => On(s, a[0]).Machine.Copy!.Core.Status.Warnings.Any(one => one.Contains(a[1], StringComparison.Ordinal)), () => { }));
+        known.Add("the monitor of {node} says {words...}", (s, a) => Await(s, "30 s", () =>
+            On(s, a[0]).Machine.Copy!.Words.Values.Any(word => word.Detail.ToString().Contains(a[1], StringComparison.Ordinal)), () => { }));
+        known.Add("no database stops for {time...}", (s, a) => NoneStops(s, Words.Time(a[0])));
         known.Add("the database of {node} ends within {time...}", (s, a) => Await(s, a[1], () => !On(s, a[0]).Runs, () => { }));
         known.Add("the database of {node} is alone", (s, a) =>
             Await(s, "10 s", () => On(s, a[0]).Machine.Copy!.Core.Status.Report?.Alone == true, () => { }));
@@ -98,6 +107,16 @@ internal static class DatabaseSentences
             if (server.Machine.Copy!.Core.Status.Report is not { Asynchronous: true })
                 throw new InvariantException($"the database of {server.Machine.Name} is no longer an asynchronous primary");
         }
+    }
+
+    private static void NoneStops(Stage stage, TimeSpan time)
+    {
+        var before = stage.Cluster.Database!.Servers.ConvertAll(RunOf);
+        stage.Run(time);
+        if (!before.SequenceEqual(stage.Cluster.Database.Servers.Select(RunOf)))
+            throw new InvariantException("a database server has stopped, restarted or changed its role");
+
+        static (bool, bool, long) RunOf(SimulatedServer server) => (server.Runs, server.IsPrimary, server.Stamp);
     }
 
     private static bool IsWell(Stage stage, Machine machine) =>

@@ -199,6 +199,7 @@ internal static class RemedyCases
             NodeWarning.NoKeys, NodeWarning.NoRevision, NodeWarning.NotInTopology, NodeWarning.LeftOver, NodeWarning.LoopLate,
             NodeWarning.WatchdogRefused, NodeWarning.BadSetting, NodeWarning.DiskRefuses, NodeWarning.DiskLow,
             NodeWarning.StandbyNotStored, NodeWarning.StateDamaged, NodeWarning.RevisionReplaced, NodeWarning.FileNotApplied,
+            NodeWarning.CannotFork,
         ]),
     ];
 }

@@ -33,7 +33,7 @@ internal sealed partial class FileFollower(string stateDirectory, ClusterFiles f
     /// <returns>The task of the <see cref="SecondClusterGuard"/>.</returns>
     public Task<AgentException> Start(AgentDaemon daemon, CancellationToken end)
     {
-        new Thread(() => FollowSafely(daemon, end)) { Name = "file", IsBackground = true }.Start();
+        _ = Threads.Start("file", () => FollowSafely(daemon, end));
         return new SecondClusterGuard(daemon, files, time).WatchAsync(end);
     }
 

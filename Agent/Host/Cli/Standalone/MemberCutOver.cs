@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;
@@ -74,8 +75,8 @@ internal sealed class MemberCutOver(JoinSecret held, string self, Members local,
         }
     }
 
-    private Task<CommandResult?> AskAsync(string node, AgentCommand command) => Task.Factory.StartNew(
-        () => Ask(node, command with { Id = _id }), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    private Task<CommandResult?> AskAsync(string node, AgentCommand command) => Threads.Call(
+        "cut-over", () => Ask(node, command with { Id = _id }));
 
     /// <summary>Other nodes are not asked through the local agent, which restarts just when all must be reached at once.</summary>
     private CommandResult? Ask(string node, AgentCommand command)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Shared.Contracts;
@@ -52,7 +53,7 @@ internal sealed partial class ActionWatch(string state, string node, HostedActio
     public void Start(ActionProgress reached, ILogger log)
     {
         Progress = reached;
-        new Thread(() => RunSafely(log)) { Name = "action", IsBackground = true }.Start();
+        _ = Threads.Start("action", () => RunSafely(log));
     }
 
     public Task<ClusterStatus> LookAsync()

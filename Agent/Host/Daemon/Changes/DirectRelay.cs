@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -17,7 +18,7 @@ internal sealed class DirectRelay : IDisposable
     private readonly Guid _cluster;
     private readonly SealKey[] _key;
     private readonly RelayClient _client;
-    private readonly Thread _receiver;
+    private readonly Task _receiver;
 
     /// <param name="local">Null: any free port.</param>
     /// <exception cref="SocketException">That address and port cannot be bound.</exception>
@@ -27,8 +28,7 @@ internal sealed class DirectRelay : IDisposable
         (_cluster, Topology) = (cluster, topology);
         _key = [new(keys.SendWith, Convert.FromBase64String(keys.Keys.First(key => key.Id == keys.SendWith).Secret))];
         _client = new RelayClient(() => keys, Send, () => LeaseClock.Now);
-        _receiver = new Thread(Receive) { IsBackground = true };
-        _receiver.Start();
+        _receiver = Threads.Start("direct relay", Receive);
     }
 
     /// <value>It gives the members' addresses.</value>
@@ -42,7 +42,7 @@ internal sealed class DirectRelay : IDisposable
     public void Dispose()
     {
         _socket.Dispose();
-        _receiver.Join();
+        _receiver.Wait();
         _client.Dispose();
     }
 

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.State.Events;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;
@@ -60,7 +61,7 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
 
         var start = JsonSerializer.Deserialize(json, RolloutJson.Default.RolloutStart)!;
         var deputy = new RolloutDeputy(Members.ThroughAgent(state.Path), driver, self, time);
-        new Thread(() => StandBy(deputy, start)) { Name = "rollout", IsBackground = true }.Start();
+        _ = Threads.Start("rollout", () => StandBy(deputy, start));
         return new CommandResult(Ok: true);
     }
 
@@ -82,7 +83,7 @@ internal sealed partial class RolloutDriver(StateDirectory state, Func<RevisionE
         _runs[start.Hash] = run;
         if (progress == RolloutProgress.Initial)
             Store(start, progress);
-        new Thread(() => DriveSafely(start, run)) { Name = "rollout", IsBackground = true }.Start();
+        _ = Threads.Start("rollout", () => DriveSafely(start, run));
     }
 
     private void StandBy(RolloutDeputy deputy, RolloutStart start)

@@ -8,6 +8,7 @@ using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -63,8 +64,7 @@ internal sealed class CommandTable(
         new(Members.AskVerb, Socket: call => members.Ask(call.Request, call.AsMember)),
         new(RolloutDriver.Verb, Socket: call => rollouts.Answer(call.Request), Member: c => new(rollouts.AnswerMember(c, node))),
         new(ActionDriver.Verb, Socket: call => actions.Answer(call.Request)),
-        new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
+        new(SupportArchive.Verb, Portal: _ => Threads.Call("support", () => new CommandResult(Ok: true) { Files = supportFiles() })),
         new(CutOverStep.Verb, Portal: cutOver.StepFromPortalAsync, Socket: call => control.CutOver(call.Command),
             Member: c => members.CutOver(c, cutOver)),
         new(SoleCopy.Verb, Socket: call => replicas.WriteAlone(call.Request)),

@@ -12,6 +12,7 @@ using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -43,7 +44,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     private readonly LostHolders _lostHolders;
     private readonly AddressReports _addresses;
     private readonly GateWatch _gateWatch;
-    private readonly Thread _thread;
+    private Task _thread = Task.CompletedTask;
     private readonly ManualResetEventSlim _handedOver = new();
     private readonly List<Effect> _effects = [];
     private readonly Queue<NodeInput> _inputs = new();
@@ -94,7 +95,6 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
         _lostHolders = new LostHolders(parts.Signals);
         _addresses = new AddressReports(start.Name, parts);
         _gateWatch = new GateWatch(parts.Kernel.Gate, parts.Gate, parts.Loggers.CreateLogger<GateWatch>());
-        _thread = new Thread(Run) { Name = "loop", IsBackground = true };
     }
 
     /// <summary>Readable from any thread.</summary>
@@ -108,7 +108,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     /// <summary>See <see cref="ClusterNode.Withdrawn"/>. Readable from any thread.</summary>
     public bool Withdrawn => _withdrawn;
 
-    public void Start() => _thread.Start();
+    public void Start() => _thread = Threads.Start("loop", Run);
 
     /// <summary>From any thread: an input for the core.</summary>
     public void Post(NodeInput input) => _inbox.Post(() => _inputs.Enqueue(input));
@@ -183,8 +183,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
     public void Dispose()
     {
         _inbox.Post(() => _ending = true);
-        if (_thread.IsAlive)
-            _thread.Join(TimeSpan.FromSeconds(2));
+        _thread.Wait(TimeSpan.FromSeconds(2));
         _inbox.End();
         _resets.Dispose();
         _gateWatch.Dispose();

@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
@@ -24,7 +25,7 @@ public sealed partial class KernelWatch : IDisposable
     private readonly ILogger _log;
     private readonly Worker _worker = new("watch");
     private readonly CancellationTokenSource _end = new();
-    private readonly Thread _links;
+    private readonly Task _links;
     private readonly LinkUses _uses;
     private readonly Dictionary<int, string> _names = [];
     private ClusterTopology _topology;
@@ -40,8 +41,7 @@ public sealed partial class KernelWatch : IDisposable
         _log = log;
         _uses = new LinkUses(kernel, node, loop.Post);
         _worker.Post(LearnHardware);
-        _links = new Thread(WatchLinks) { Name = "links", IsBackground = true };
-        _links.Start();
+        _links = Threads.Start("links", WatchLinks);
     }
 
     /// <summary>Words for the report. Readable from any thread.</summary>
@@ -57,7 +57,7 @@ public sealed partial class KernelWatch : IDisposable
     {
         _end.Cancel();
         _worker.Dispose();
-        if (_links.Join(TimeSpan.FromSeconds(2)))
+        if (_links.Wait(TimeSpan.FromSeconds(2)))
             _end.Dispose();
     }
 

@@ -89,7 +89,7 @@ internal sealed class AlertHook(StatePart state, MonitoredView cluster, RelayCli
         if (change == VerdictChange.None)
             return Interval;
 
-        var failure = UserCommand.Run(Call(command, view, change), user: null, Timeout, _end.Token);
+        var failure = UserCommand.Run(Call(command, view, change), user: null, Timeout, _end.Token).Failure;
         if (failure is not null)
         {
             state.Events.Emit(EventKind.NotifyFailed, EventSeverity.Warning,

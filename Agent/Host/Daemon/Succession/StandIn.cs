@@ -109,7 +109,7 @@ public static class StandIn
     }
 
     /// <summary>Waits for the end of the process that gave its place, where that is a child of this one.</summary>
-    public static void Reap(int process) => new Thread(() => ProcessImage.Reap(process)) { Name = "reaper", IsBackground = true }.Start();
+    public static void Reap(int process) => _ = Threads.Start("reaper", () => ProcessImage.Reap(process));
 
     internal static string GroupIsBlocked(GroupReport group) =>
         $"The group {group.Group} is blocked here: {group.Error}. Fix the cause first, then run cleanup.";

@@ -43,7 +43,7 @@ public static class CheckRunner
         {
             cause = e.GetBaseException();
             (ok, detail) = (false, cause is SocketException socket ? SocketTrouble.Words(socket.NativeErrorCode) : Detail(cause));
-            counts = cause is not SocketException refused || !SocketTrouble.IsOurs(refused.NativeErrorCode);
+            counts = cause is SocketException refused ? !SocketTrouble.IsOurs(refused.NativeErrorCode) : cause is not UnaskedException;
         }
         return new CheckOutcome(ok, detail, time.GetElapsedTime(began), attempt.Heard, attempt.CertificateEnds,
             counts)

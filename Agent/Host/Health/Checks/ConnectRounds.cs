@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Linux.Connect;
+using ClusterPortal.Agent.Linux.Processes;
 
 namespace ClusterPortal.Agent.Host.Health.Checks;
 
@@ -20,7 +21,7 @@ internal sealed class ConnectRounds : IDisposable
     private readonly Action<ConnectWatch, int> _take;
     private readonly Lock _lock = new();
     private readonly List<ConnectWatch> _added = [];
-    private Thread? _thread;
+    private Task? _thread;
     private bool _ending;
 
     /// <param name="atOnce">The most connects under way.</param>
@@ -39,8 +40,7 @@ internal sealed class ConnectRounds : IDisposable
         lock (_lock)
         {
             _added.Add(watch);
-            if (_thread is null)
-                (_thread = new Thread(Run) { Name = "checks", IsBackground = true }).Start();
+            _thread ??= Threads.Start("checks", Run);
         }
 
         _connects.Wake();
@@ -52,7 +52,7 @@ internal sealed class ConnectRounds : IDisposable
         lock (_lock)
             _ending = true;
         _connects.Wake();
-        _thread?.Join();
+        _thread?.Wait();
         _connects.Dispose();
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.State.Events;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
@@ -62,8 +63,7 @@ internal sealed class ServicePool(VirtualService first)
     // One after the other, on threads that may wait.
     private void Run(IReadOnlyList<string> command, string verb, VirtualService service, EventLog events) =>
         _commands = _commands.ContinueWith(
-            _ => RunNow(command, verb, service, events),
-            CancellationToken.None, TaskContinuationOptions.LongRunning, TaskScheduler.Default);
+            _ => Threads.Call("fallback", () => RunNow(command, verb, service, events)), TaskScheduler.Default).Unwrap();
 
     private static void RunNow(IReadOnlyList<string> command, string verb, VirtualService service, EventLog events)
     {

@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Conditions;
@@ -21,7 +22,7 @@ internal sealed class ConditionMonitor : IDisposable
     {
         _verdict = assumed;
         var (probe, end) = (new ConditionProbe(condition, kernel), _end.Token);
-        new Thread(() => Run(probe, condition, changed, end)) { Name = "condition", IsBackground = true }.Start();
+        _ = Threads.Start("condition", () => Run(probe, condition, changed, end));
     }
 
     /// <value>Null: there is no result yet.</value>
@@ -49,6 +50,9 @@ internal sealed class ConditionMonitor : IDisposable
             _decisive = _run;
     }
 
+    /// <summary>A check that could not be run changes only the verdict's words. As the first it fails, because a group waits.</summary>
+    private static Reading Kept(Reading verdict, Reading unasked) => verdict with { Detail = $"it cannot be monitored: {unasked.Detail}" };
+
     private void Run(ConditionProbe probe, NodeCondition condition, Action changed, CancellationToken end)
     {
         var (counter, interval) = (new CheckCounter(_verdict?.Passes), TimeSpan.FromMilliseconds(condition.IntervalMs));
@@ -57,10 +61,7 @@ internal sealed class ConditionMonitor : IDisposable
             var began = LeaseClock.Now;
             var next = began + interval;
             var result = probe.Read(end);
-            counter = Count(counter, condition, result.Passes);
-            var isInDoubt = counter.IsUp != result.Passes;
-            Date(result, began, isInDoubt);
-            var verdict = isInDoubt ? _verdict : result;
+            var (verdict, isInDoubt) = result.IsUnasked && _verdict is { } last ? (Kept(last, result), false) : Take(result, began);
             if (!end.IsCancellationRequested && (_verdict != verdict || _isInDoubt != isInDoubt))
             {
                 _verdict = verdict;
@@ -69,6 +70,14 @@ internal sealed class ConditionMonitor : IDisposable
             }
 
             wait = next - LeaseClock.Now is { Ticks: > 0 } left ? left : TimeSpan.Zero;
+        }
+
+        (Reading? Verdict, bool IsInDoubt) Take(Reading result, Instant began)
+        {
+            counter = Count(counter, condition, result.Passes);
+            var isInDoubt = counter.IsUp != result.Passes;
+            Date(result, began, isInDoubt);
+            return (isInDoubt ? _verdict : result, isInDoubt);
         }
     }
 }

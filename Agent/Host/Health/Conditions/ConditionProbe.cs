@@ -3,8 +3,11 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -14,6 +17,9 @@ namespace ClusterPortal.Agent.Host.Health.Conditions;
 public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
 {
     private const int LongestNumber = 128;
+
+    /// <summary>The exit code of <c>systemctl is-active</c> when it has no state to print.</summary>
+    private const int NoAnswerOfSystemd = 1;
 
     /// <summary>Null: the condition is no health check.</summary>
     private readonly CheckTarget? _target = ConditionCheck.Of(condition) is { } check ? TargetOf(check) : null;
@@ -40,7 +46,7 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
         try
         {
             var outcome = CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, cancellation).GetAwaiter().GetResult();
-            return new Reading(outcome.Ok, outcome.Detail) { CertificateEnds = outcome.CertificateEnds };
+            return new Reading(outcome.Ok, outcome.Detail) { CertificateEnds = outcome.CertificateEnds, IsUnasked = !outcome.Counts };
         }
         catch (OperationCanceledException)
         {
@@ -70,16 +76,25 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
         return new Reading(value == 0, $"{path} holds {value}") with { Value = value };
     }
 
-    private static Reading Script(ScriptCondition script, CancellationToken cancellation) =>
-        UserCommand.Run(new ProgramCall(script.Command) { LeavesDaemon = true }, script.User, script.Timeout, cancellation) is { } trouble
-            ? new Reading(Passes: false, trouble)
-            : new Reading(Passes: true, $"exit status {0}");
+    private static Reading Script(ScriptCondition script, CancellationToken cancellation)
+    {
+        var end = UserCommand.Run(new ProgramCall(script.Command) { LeavesDaemon = true }, script.User, script.Timeout, cancellation);
+        return new Reading(end.Ok, end.Failure ?? $"exit status {0}") { IsUnasked = end.WasPrevented };
+    }
 
     // is-active exits with 0 for active, reloading and refreshing units (systemctl(1)).
     private Reading Unit(string unit, CancellationToken cancellation)
     {
         var end = ProgramRun.Run(new ProgramCall("systemctl", "is-active", "--", unit), condition.Timeout, cancellation);
-        return new Reading(end.Ok, end.Reason);
+        var word = SystemdUnit.Review(unit, end switch
+        {
+            { Ok: true } => ResourceWord.Running(end.Reason),
+            { WasPrevented: true } => ResourceWord.Unasked(end.Reason),
+            { ExitCode: null } => ResourceWord.Unknown(end.Reason) with { HasTimedOut = !end.Missing },
+            { ExitCode: NoAnswerOfSystemd, Output: "" } => ResourceWord.Unasked(end.Reason),
+            _ => ResourceWord.Stopped(end.Reason),
+        });
+        return new Reading(end.Ok, word.Detail) { IsUnasked = word.IsUnasked };
     }
 
     private Reading Interface(string name) =>
@@ -91,11 +106,10 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
     /// <summary>A read may hang in the kernel (NFS, a FIFO) and cannot be cancelled. No second one starts behind it.</summary>
     private Reading InTime(Func<Reading> read)
     {
-        var reading = _stuck is { IsCompleted: false } stuck ? stuck
-            : Task.Factory.StartNew(() => Guarded(read), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var reading = _stuck is { IsCompleted: false } stuck ? stuck : Threads.Call("condition", () => Guarded(read));
         _stuck = reading.Wait(condition.Timeout) ? null : reading;
         return _stuck is null ? reading.Result
-            : new Reading(Passes: false, $"no result within {condition.Timeout.TotalMilliseconds:0} ms");
+            : new Reading(Passes: false, $"no result within {condition.Timeout.TotalMilliseconds:0} ms") { IsUnasked = ThreadKeeper.IsShort };
     }
 
     private static Reading Guarded(Func<Reading> read)

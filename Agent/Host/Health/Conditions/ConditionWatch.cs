@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -79,7 +80,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
         }
 
         _worker.PostAt(LeaseClock.Now + HostInterval, LookAgain);
-        new Thread(WatchLinks) { Name = "condition links", IsBackground = true }.Start();
+        _ = Threads.Start("condition links", WatchLinks);
     }
 
     /// <summary>Like <see cref="LookNow"/>, for a thread that must not wait.</summary>

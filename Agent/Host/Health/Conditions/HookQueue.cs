@@ -47,15 +47,12 @@ internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<Noti
             if (_busy || _waiting.Count == 0)
                 return;
             _busy = true;
-            _ = OnOwnThread(Drain);
+            _ = Threads.Call("hooks", Drain);
         }
     }
 
     /// <summary>False if the condition is still not met after that time.</summary>
     public static bool WaitUntil(Func<bool> condition, TimeSpan longest) => Polling.Until(condition, longest, Poll);
-
-    private static Task OnOwnThread(Action work) =>
-        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private void Drain()
     {
@@ -64,7 +61,7 @@ internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<Noti
         while (Next() is { } entry)
         {
             using var end = new CancellationTokenSource();
-            var running = OnOwnThread(() => Execute(entry, end.Token));
+            var running = Threads.Call("hook", () => Execute(entry, end.Token));
             Supervise(entry.Transition, running.Wait, end.Cancel);
             running.Wait();
             entry.Ended?.Invoke();
@@ -117,7 +114,7 @@ internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<Noti
     private void Execute(Entry entry, CancellationToken end)
     {
         var call = entry.Call with { Started = Started };
-        if (UserCommand.Run(call, entry.Hook.User, TimeSpan.FromMilliseconds(entry.Hook.TimeoutMs), end) is { } trouble)
+        if (UserCommand.Run(call, entry.Hook.User, TimeSpan.FromMilliseconds(entry.Hook.TimeoutMs), end).Failure is { } trouble)
         {
             failed(entry.Hook, end.IsCancellationRequested
                 ? (Sentence)$"killed, because the hooks of a later event had waited {grace.TotalSeconds:0} s for it"

@@ -1,34 +1,37 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Host.Platform.Programs;
-using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Health.Conditions;
 
 /// <summary>Runs a tracked script or a notify hook, under another account where one is named.</summary>
 internal static class UserCommand
 {
-    private static readonly ConcurrentDictionary<string, string> PrimaryGroups = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, ProgramEnd> PrimaryGroups = new(StringComparer.Ordinal);
 
-    /// <summary>Null when it exits with status 0; else what went wrong.</summary>
     /// <param name="user"><c>user</c> or <c>user:group</c>.</param>
-    public static Sentence? Run(ProgramCall call, string? user, TimeSpan longest, CancellationToken cancellation)
+    public static ProgramEnd Run(ProgramCall call, string? user, TimeSpan longest, CancellationToken cancellation)
     {
-        if (user?.Split(':') is [var name, .. var rest] && ProgramRun.Find(call.Arguments[0]) is { } program)
-        {
-            if ((rest is [var named] ? named : PrimaryGroup(name, longest, cancellation)) is not { } group)
-                return $"there is no user {name} on this node";
-            string[] asUser = ["setpriv", "--reuid", name, "--regid", group, "--init-groups"];
-            call = call with { Arguments = [.. asUser, program, .. call.Arguments.Skip(1)] };
-        }
+        if (user?.Split(':') is not [var name, .. var rest] || ProgramRun.Find(call.Arguments[0]) is not { } program)
+            return ProgramRun.Run(call, longest, cancellation);
+        var group = rest is [var named] ? new ProgramEnd(0, named, "") : PrimaryGroup(name, longest, cancellation);
+        if (group.ExitCode is null)
+            return group with { WasPrevented = !group.Missing };
+        if (!group.Ok)
+            return group with { Trouble = $"there is no user {name} on this node" };
 
-        return ProgramRun.Run(call, longest, cancellation).Failure;
+        string[] asUser = ["setpriv", "--reuid", name, "--regid", group.Output.Trim(), "--init-groups"];
+        var end = ProgramRun.Run(call with { Arguments = [.. asUser, program, .. call.Arguments.Skip(1)] }, longest, cancellation);
+        var isLate = end is { ExitCode: null, WasPrevented: false } && !cancellation.IsCancellationRequested;
+        return isLate && !ProgramRun.IsPrompt(new ProgramCall([.. asUser, "true"]))
+            ? end with { Trouble = $"this machine is too slow to run its programs, or to look up users", WasPrevented = true }
+            : end;
     }
 
-    private static string? PrimaryGroup(string user, TimeSpan longest, CancellationToken cancellation)
+    private static ProgramEnd PrimaryGroup(string user, TimeSpan longest, CancellationToken cancellation)
     {
         if (PrimaryGroups.TryGetValue(user, out var group))
             return group;
         var end = ProgramRun.Run(new ProgramCall("id", "-g", "--", user), longest, cancellation);
-        return end.Ok ? PrimaryGroups[user] = end.Output.Trim() : null;
+        return end.Ok ? PrimaryGroups[user] = end : end;
     }
 }

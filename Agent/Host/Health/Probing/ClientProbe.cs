@@ -7,6 +7,7 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux.Connect;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Health.Probing;
@@ -32,7 +33,7 @@ public sealed class ClientProbe : IDisposable
     private readonly byte[] _request;
     private readonly ConnectPoll<HttpProbe> _requests;
     private readonly FailedShare _share = new();
-    private readonly Thread _thread;
+    private Task _thread = Task.CompletedTask;
     private volatile bool _ending;
 
     /// <param name="target">An http URL whose host is an address.</param>
@@ -48,7 +49,6 @@ public sealed class ClientProbe : IDisposable
         _request = Encoding.ASCII.GetBytes($"GET {target.PathAndQuery} HTTP/1.0\r\nHost: {target.Authority}\r\nUser-Agent: clusterportal-probe\r\n\r\n");
         _requests = new(MostOutstanding) { Resets = true, OnSent = (probe, _) => AwaitAnswer(probe).Ticks };
         Watch = new(ConnectPatience);
-        _thread = new Thread(Run) { Name = "probe", IsBackground = true };
     }
 
     public Uri Target => _target;
@@ -63,13 +63,13 @@ public sealed class ClientProbe : IDisposable
 
     private TimeSpan AnswerPatience => ConnectPatience > SlowestAnswer ? ConnectPatience : SlowestAnswer;
 
-    public void Start() => _thread.Start();
+    public void Start() => _thread = Threads.Start("probe", Run);
 
     public void Dispose()
     {
         _ending = true;
         _requests.Wake();
-        if (!_thread.IsAlive || _thread.Join(TimeSpan.FromSeconds(2)))
+        if (_thread.Wait(TimeSpan.FromSeconds(2)))
             _requests.Dispose();
     }
 

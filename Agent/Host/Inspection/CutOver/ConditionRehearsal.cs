@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -42,8 +43,8 @@ internal sealed class ConditionRehearsal(string node, IKernel kernel, Redactor r
     private Task<Reading?> StartAsync(NodeCondition condition, CancellationToken end)
     {
         var check = JsonSerializer.Serialize(condition with { Name = "", Nodes = [] }, ContractJson.Default.NodeCondition);
-        return _runs.TryGetValue(check, out var run) ? run : _runs[check] = Task.Factory.StartNew(
-            () => Read(condition, end), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return _runs.TryGetValue(check, out var run) ? run : _runs[check] = Threads.Call(
+            "condition", () => Read(condition, end));
     }
 
     private Reading? Read(NodeCondition condition, CancellationToken end)

@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -23,7 +24,7 @@ internal static class ConditionScripts
             .SelectMany(Paths).Distinct(StringComparer.Ordinal)
             .Select(path => new ImportFile(path, Encoding.UTF8.GetBytes(redactor.Clean(Excerpt(path)))))
             .Where(script => script.Content.Length > 0).Take(MostScripts);
-        var reading = Task.Factory.StartNew(scripts.ToList, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var reading = Threads.Call("scripts", scripts.ToList);
         return reading.Wait(Longest) ? reading.Result : [];
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Inspection.Readiness;
@@ -71,8 +72,7 @@ internal sealed class DraftChecker(
 
         try
         {
-            await Task.Factory.StartNew(Collect, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                .WaitAsync(end);
+            await Threads.Call("draft", Collect).WaitAsync(end);
             return true;
         }
         catch (Exception e) when (e is OperationCanceledException or KernelException or IOException or UnauthorizedAccessException

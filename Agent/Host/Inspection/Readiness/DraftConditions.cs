@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -18,8 +19,8 @@ internal static class DraftConditions
     {
         var asked = (draft.Conditions ?? []).Take(DraftCondition.Most)
             .Where(one => (draft.RunsPrograms == true || !RunsProgram(one.Condition)) && !IsMasked(one.Condition)).ToList();
-        var readings = await Task.WhenAll(asked.Select(one => Task.Factory.StartNew(
-            () => Read(one.Condition, kernel), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+        var readings = await Task.WhenAll(asked.Select(one => Threads.Call(
+            "condition", () => Read(one.Condition, kernel))));
         return [.. asked.Zip(readings).Where(one => one.Second is not null)
             .Select(one => (one.First, ConditionEffect.Of(one.First.Group, one.First.Condition, one.Second)))];
     }

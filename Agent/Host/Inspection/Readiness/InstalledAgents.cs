@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Inspection.Readiness;
@@ -21,8 +22,7 @@ public static class InstalledAgents
             if (Interlocked.Increment(ref _waiting) > MostWaiting)
                 return CommandResult.Refused($"Too many agents are being described. Try again.");
             await Turns.WaitAsync();
-            var description = await Task.Factory
-                .StartNew(() => InTurn(agent ?? ""), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            var description = await Threads.Call("metadata", () => InTurn(agent ?? ""));
             return new CommandResult(Ok: true) { Description = description };
         }
         finally

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Inspection.Readiness;
@@ -9,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Inspection.Readiness;
 /// </summary>
 internal sealed class NameWatch(Func<string, bool> resolves)
 {
-    private Thread? _asking;
+    private Task? _asking;
     private volatile PreflightFinding? _finding;
 
     /// <summary>Null: no answer yet. Readable from any thread.</summary>
@@ -29,9 +30,8 @@ internal sealed class NameWatch(Func<string, bool> resolves)
 
     public void Ask(IReadOnlyList<string> names)
     {
-        if (_asking is { IsAlive: true })
+        if (_asking is { IsCompleted: false })
             return;
-        _asking = new Thread(() => _finding = Preflight.OfNames(names.FirstOrDefault(name => !resolves(name)))) { Name = "names", IsBackground = true };
-        _asking.Start();
+        _asking = Threads.Start("names", () => _finding = Preflight.OfNames(names.FirstOrDefault(name => !resolves(name))));
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -19,7 +20,7 @@ internal sealed class RelayOnlyPaths(
     private readonly Lock _lock = new();
     private readonly ConcurrentQueue<RelayMessage> _outgoing = new();
     private EventLoopWaiter? _waiter;
-    private Thread? _thread;
+    private Task? _thread;
     private ClusterTopology? _newer;
     private volatile bool _isClosed;
 
@@ -32,8 +33,7 @@ internal sealed class RelayOnlyPaths(
                 return;
             Volatile.Write(ref _newer, topology);
             var waiter = _waiter ??= new();
-            if (_thread is null)
-                (_thread = new Thread(() => Run(waiter, keys)) { Name = "relay paths", IsBackground = true }).Start();
+            _thread ??= Threads.Start("relay paths", () => Run(waiter, keys));
             waiter.Wake();
         }
     }
@@ -56,7 +56,7 @@ internal sealed class RelayOnlyPaths(
         {
             _isClosed = true;
             _waiter?.Wake();
-            _thread?.Join();
+            _thread?.Wait();
             _waiter?.Dispose();
             _waiter = null;
         }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Pipes;
 
@@ -21,11 +22,15 @@ internal static class OutputRelay
     public static bool Start(PipeStream pipe, string name)
     {
         var path = $"/proc/{new DirectoryInfo("/proc/self").LinkTarget}/fd/{pipe.SafePipeHandle.DangerousGetHandle()}";
-        using var relay = AgentLimits.Start(new ProcessStartInfo("setsid", ["sh", "-c", Script, path, name])
+        var start = new ProcessStartInfo("setsid", ["sh", "-c", Script, path, name]) { UseShellExecute = false, WorkingDirectory = "/" };
+        try
         {
-            UseShellExecute = false,
-            WorkingDirectory = "/",
-        });
-        return relay.WaitForExit(Longest) && relay.ExitCode == 0;
+            using var relay = AgentLimits.Start(start);
+            return relay.WaitForExit(Longest) && relay.ExitCode == 0;
+        }
+        catch (Win32Exception)
+        {
+            return false; // the agent goes on reading
+        }
     }
 }

@@ -39,6 +39,9 @@ public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, Sen
     /// <value>There is no such program on this node.</value>
     public bool Missing { get; init; }
 
+    /// <value>This machine could not run it to its end, as for want of processes or memory. It then has no exit code.</value>
+    public bool WasPrevented { get; init; }
+
     /// <value>The id of a process that SIGKILL has not ended, because it hangs in the kernel.</value>
     public int? Survivor { get; init; }
 

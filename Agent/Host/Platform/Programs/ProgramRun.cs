@@ -19,6 +19,8 @@ public static class ProgramRun
 
     private static readonly TimeSpan LastWordsOfDaemons = TimeSpan.FromMilliseconds(200);
 
+    private static readonly TimeSpan LongestTrivial = TimeSpan.FromSeconds(1);
+
     /// <summary>Where programs are looked for beside PATH: a service's own PATH may lack the sbin folders.</summary>
     private static readonly string[] Folders = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
@@ -31,6 +33,7 @@ public static class ProgramRun
     {
         if (Find(call.Arguments[0]) is not { } program)
             return new ProgramEnd(null, "", "", $"there is no program {call.Arguments[0]} on this node") { Missing = true };
+        var began = Stopwatch.GetTimestamp();
         try
         {
             ProcessSignal.KeepBrokenPipeFromChildren();
@@ -61,13 +64,20 @@ public static class ProgramRun
                 errors.LeaveTo(Path.GetFileName(program));
             }
 
-            return end;
+            return !end.Ok && ForkFailure.MayExplain(end.Errors, began) ? Prevented(end) : end;
+        }
+        catch (Win32Exception e) when (ForkFailure.IsCauseOf(e))
+        {
+            return Prevented(new ProgramEnd(null, "", ""));
         }
         catch (Win32Exception e)
         {
             return new ProgramEnd(null, "", "", $"cannot be run: {e.Message}");
         }
     }
+
+    /// <summary>Whether a call that has nothing to wait for ends soon. If not, the machine is to blame for a late program.</summary>
+    public static bool IsPrompt(ProgramCall trivial) => Run(trivial, LongestTrivial) is { ExitCode: not null } or { Missing: true };
 
     /// <summary>The program's path; null when this node has none of that name.</summary>
     public static string? Find(string program)
@@ -77,6 +87,9 @@ public static class ProgramRun
         var path = Environment.GetEnvironmentVariable("PATH")?.Split(':', StringSplitOptions.RemoveEmptyEntries) ?? [];
         return path.Concat(Folders).Select(f => Path.Combine(f, program)).FirstOrDefault(File.Exists);
     }
+
+    private static ProgramEnd Prevented(ProgramEnd end) =>
+        end with { ExitCode = null, Trouble = $"this machine can start no process", WasPrevented = true };
 
     // setsid(1) makes it the leader of a process group: the one handle on all that it starts.
     private static ProcessStartInfo Describe(string program, ProgramCall call)

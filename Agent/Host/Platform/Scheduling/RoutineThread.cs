@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Routines;
+using ClusterPortal.Agent.Linux.Processes;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Platform.Scheduling;
@@ -35,7 +36,7 @@ internal sealed class RoutineThread(string name) : IRoutineClock, IDisposable
     public Routine<T> Offload<T>(Func<T> call, Func<string, T> failed)
     {
         var routine = new Routine<T>();
-        new Thread(Run) { Name = name + " call", IsBackground = true }.Start();
+        _ = Threads.Start(name + " call", Run);
         return routine;
 
         void Run()

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Host.Platform.Scheduling;
@@ -13,7 +14,8 @@ public sealed class Worker : IDisposable
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
 
     private readonly PriorityQueue<Action, (long At, long Number)> _work = new();
-    private readonly Thread _thread;
+    private readonly string _name;
+    private readonly Task _thread;
     private readonly bool _realTime;
     private readonly int _priority;
     private long _number;
@@ -29,8 +31,8 @@ public sealed class Worker : IDisposable
     {
         _priority = priority;
         _realTime = realTime;
-        _thread = new Thread(Run) { Name = name, IsBackground = true };
-        _thread.Start();
+        _name = name;
+        _thread = Threads.Start(name, Run);
     }
 
     public void Post(Action action) => PostAt(Instant.Past, action);
@@ -43,7 +45,7 @@ public sealed class Worker : IDisposable
             if (_ending)
                 return;
             if (_work.Count >= LongestQueue)
-                throw new InvalidOperationException($"The thread {_thread.Name} is stuck: {LongestQueue} tasks are queued for it.");
+                throw new InvalidOperationException($"The thread {_name} is stuck: {LongestQueue} tasks are queued for it.");
             _work.Enqueue(action, (at.Ticks, _number++));
             Monitor.Pulse(_work);
         }
@@ -89,7 +91,7 @@ public sealed class Worker : IDisposable
                 return; // it does nothing any more
         }
 
-        _thread.Join(TimeSpan.FromSeconds(2));
+        _thread.Wait(TimeSpan.FromSeconds(2));
     }
 
     private void Run()

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
 using ClusterPortal.Agent.Core.Promotion;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Attributes;
@@ -41,7 +42,7 @@ internal sealed class ToolSession : IDisposable
             throw new IOException($"{SocketPath}: {e.Message}", e);
         }
 
-        new Thread(Serve) { Name = "ocf tools", IsBackground = true }.Start();
+        _ = Threads.Start("ocf tools", Serve);
     }
 
     public string SocketPath { get; }

@@ -42,6 +42,8 @@ internal static class OffloadedDatabase
         public Routine<DataFiles> LookAtFiles() =>
             thread.Offload(server.Files.Look, _ => new(server.Files.Folder, Stamp: null, FullFolder: null));
 
+        public Routine<ServerPulse> TakePulse() => thread.Offload(new PostgresPulse(server).Take, _ => ServerPulse.None);
+
         public Routine<bool> NoteDivergence(Divergence divergence) => thread.Offload(() => server.NoteDivergence(divergence), _ => false);
 
         public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) =>

@@ -48,6 +48,8 @@ internal sealed class PostgresFiles(string directory)
     /// <summary>Of a text such as 0/3000148; 0 for any other.</summary>
     public static ulong Offset(string? lsn) => lsn?.Split('/') is [var high, var low] ? (Hex(high) << 32) + Hex(low) : 0;
 
+    public static bool IsSegment(string name) => name.Length == 24 && name.All(char.IsAsciiHexDigit);
+
     public static string Lsn(ulong offset) => string.Create(CultureInfo.InvariantCulture, $"{offset >> 32:X}/{(uint)offset:X}");
 
     /// <summary>
@@ -57,8 +59,7 @@ internal sealed class PostgresFiles(string directory)
     /// <param name="segmentBytes">0: unknown, and so is the oldest log.</param>
     public CopyReading? Describe(string database, ulong offset, ulong segmentBytes) => Try(() =>
     {
-        var segments = Directory.EnumerateFiles(LogFolder).Select(path => Path.GetFileName(path))
-            .Where(name => name.Length == 24 && name.All(char.IsAsciiHexDigit)).ToList();
+        var segments = Directory.EnumerateFiles(LogFolder).Select(path => Path.GetFileName(path)).Where(IsSegment).ToList();
         if (segments.Max(StringComparer.Ordinal)?[..8] is not { } timeline)
             return null;
         var history = PromotableCopies.Read(Path.Combine(LogFolder, timeline + ".history")) ?? "";

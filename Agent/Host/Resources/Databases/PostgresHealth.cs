@@ -22,7 +22,10 @@ internal sealed partial class PostgresHealth(PostgresServer server)
         }
 
         if (query.ExitCode is null)
-            return new(ServerCondition.Silent);
+            return new(query.WasPrevented || !CanRunClient() ? ServerCondition.Unasked : ServerCondition.Silent);
+        // pg_isready would take that refusal for the absence of a server.
+        if (query.Errors.Contains("could not fork new process", StringComparison.Ordinal))
+            return new(ServerCondition.Refusing, query.Said);
         // In every language, a server that has lost its data names one of its files.
         if (DataFile().IsMatch(query.Errors))
             return new(ServerCondition.Failed);
@@ -34,6 +37,9 @@ internal sealed partial class PostgresHealth(PostgresServer server)
             _ => new(ServerCondition.Failed),
         };
     }
+
+    /// <summary>The same programs and user look-ups as for a query, but without the server.</summary>
+    private bool CanRunClient() => ProgramRun.IsPrompt(server.AsUser(server.Program("psql"), "--version"));
 
     private ProgramEnd Ping()
     {

@@ -16,9 +16,11 @@ internal sealed class PostgresProcesses(PostgresFiles files, string settings)
 
     public bool AreGone => Find() is [];
 
+    public List<int> All => Find() ?? [];
+
     public bool AreStarting => HasStatus("starting");
 
-    public List<int> Titled(params string[] titles) => (Find() ?? []).FindAll(process => titles.Any(title => HasTitle(process, title)));
+    public List<int> Titled(params string[] titles) => All.FindAll(process => titles.Any(title => HasTitle(process, title)));
 
     /// <summary>An immediate shutdown. It writes no checkpoint, which the standbys could no longer receive.</summary>
     /// <returns>False: a process hangs in the kernel, or cannot be examined.</returns>
@@ -41,7 +43,7 @@ internal sealed class PostgresProcesses(PostgresFiles files, string settings)
     {
         if (!HasStatus("stopping"))
             return [];
-        var left = Find() ?? [];
+        var left = All;
         var archives = left.Exists(process => HasTitle(process, "archiver"));
         var sends = left.Exists(process => HasTitle(process, "walsender"));
         return archives && !sends ? left : [];

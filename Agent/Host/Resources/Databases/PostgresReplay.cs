@@ -95,6 +95,8 @@ internal sealed class PostgresReplay(PostgresServer server)
             words = PostgresLog.FatalIn(end.Output + end.Errors);
         if (words is not "")
             return $"it cannot replay its log: {words}";
+        if (end.WasPrevented)
+            return $"it cannot replay its log: {end.Reason}";
         if (end.Ok || end.Trouble is not null)
             return $"it has not replayed its log within {longest.TotalSeconds:0} s";
         return $"it cannot replay its log: {ProgramEnd.Excerpt(end.Output.Length > 0 ? end.Output : end.Errors)}";

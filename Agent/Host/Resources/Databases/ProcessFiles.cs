@@ -32,7 +32,7 @@ internal sealed class ProcessFiles(int process)
         return sum;
     }
 
-    private static string Field(string? text, string name) => (text ?? "").Split('\n')
+    public static string Field(string? text, string name) => (text ?? "").Split('\n')
         .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries))
         .FirstOrDefault(pair => pair is [var key, _] && key == name)?[1] ?? "";
 

@@ -30,6 +30,8 @@ internal sealed class RedisServer(OcfResource clone)
 
     private string RunFolder => Parameter("rundir", "/var/run/redis");
 
+    private string Client => Parameter("client_bin", "/usr/bin/redis-cli");
+
     private string PidFile => Path.Combine(RunFolder, Parameter("pidfile_name", "redis-server.pid"));
 
     private int? Process => int.TryParse(PromotableCopies.Read(PidFile), provider: null, out var process) ? process : null;
@@ -40,12 +42,19 @@ internal sealed class RedisServer(OcfResource clone)
     public ulong LoadedBytes() => Process is { } process && Runs(process) ? new ProcessFiles(process).ReadOffsets() : 0;
 
     /// <inheritdoc cref="IDatabase.Ask"/>
-    public ServerAnswer Ask(TimeSpan longest) => AnswerOf(Query(longest));
+    public ServerAnswer Ask(TimeSpan longest)
+    {
+        var answer = AnswerOf(Query(longest));
+        var isUnasked = answer.HasTimedOut && !ProgramRun.IsPrompt(new ProgramCall(Client, "--version"));
+        return isUnasked ? answer with { Condition = ServerCondition.Unasked } : answer;
+    }
 
     internal static ServerAnswer AnswerOf(ProgramEnd query)
     {
         if (Parse(query.Output) is { } reading)
             return new(reading.IsPrimary ? ServerCondition.Primary : ServerCondition.Standby);
+        if (query.WasPrevented)
+            return new(ServerCondition.Unasked);
         var said = query.Output + query.Errors;
         if (Array.Find(Refusals, words => said.Contains(words, StringComparison.Ordinal)) is { } refusal)
             return new(ServerCondition.Refusing, refusal);
@@ -87,7 +96,7 @@ internal sealed class RedisServer(OcfResource clone)
             .Select(line => line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries)).Where(words => words is ["requirepass", _])
             .TakeLast(1).ToDictionary(_ => "REDISCLI_AUTH", words => words[1], StringComparer.Ordinal);
         var socket = Path.Combine(RunFolder, Parameter("socket_name", "redis.sock"));
-        var call = new ProgramCall(Parameter("client_bin", "/usr/bin/redis-cli"), "-s", socket)
+        var call = new ProgramCall(Client, "-s", socket)
         {
             Environment = environment,
             Input = commands,

@@ -51,9 +51,7 @@ internal sealed class Domain
         return end switch
         {
             { Missing: true } => new(ResourceWord.NotInstalled(end.Reason)),
-            { Ok: false } => new(end.ExitCode is not null && IsUnlisted()
-                ? ResourceWord.Stopped(NoSuchDomain)
-                : ResourceWord.Unknown(Refusal(end)!)),
+            { Ok: false } => new(end.ExitCode is not null && IsUnlisted() ? ResourceWord.Stopped(NoSuchDomain) : Unanswered(end)),
             _ => state switch
             {
                 "shut off" => new(ResourceWord.Stopped($"{state}")),
@@ -109,9 +107,17 @@ internal sealed class Domain
             && !list.Output.Split('\n', StringSplitOptions.TrimEntries).Intersect(names, StringComparer.Ordinal).Any();
     }
 
+    /// <summary>A guest runs on while libvirt hangs or restarts.</summary>
+    private ResourceWord Unanswered(ProgramEnd end) =>
+        end.WasPrevented || HasEmulator() ? ResourceWord.Unasked(Refusal(end)!) : ResourceWord.Unknown(Refusal(end)!);
+
+    private bool HasEmulator() => _hypervisor == "qemu:///system"
+        && int.TryParse(PromotableCopies.Read($"/run/libvirt/qemu/{Name}.pid"), provider: null, out var process)
+        && ProcessGroup.Identify(process) is not null;
+
     private DomainState Paused() => Do("dumpxml") switch
     {
-        { Ok: false } end => new(ResourceWord.Unknown(Refusal(end)!)),
+        { Ok: false } end => new(Unanswered(end)),
         var end when end.Output.Contains(MigrationMark, StringComparison.Ordinal) =>
             new(ResourceWord.Unknown($"a paused copy is left from an unfinished migration")) { Defunct = true },
         _ => new(ResourceWord.Impaired($"{"paused"}")),

@@ -22,8 +22,13 @@ internal static class InitScript
         {
             ProbeBeforeStart = TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs),
             StartsOnlyIfStopped = words, // as under heartbeat: such a script may fail when it is started twice
+            Review = word => SystemdUnit.ReviewScript(UnitOf(resource), word),
         };
     }
+
+    /// <summary>Distributions pass the calls of an init script on to the unit of its name.</summary>
+    public static string UnitOf(LsbResource resource) =>
+        Path.GetFileName(resource.Script).Replace(".sh", "", StringComparison.Ordinal) + ".service";
 
     /// <summary>heartbeat looked in both folders, its own first.</summary>
     public static string PathOf(string script) =>

@@ -24,6 +24,7 @@ internal sealed class MountDevice
             var end = ProgramRun.Run(new ProgramCall("findfs", source) { Environment = PlainWords.Environment }, longest, cancellation);
             path = end.Ok ? end.Output.TrimEnd('\n') : "";
             Trouble = end.Trouble is { } trouble ? (Sentence)$"{"findfs"}: {trouble}" : null;
+            IsUnasked = end.WasPrevented;
         }
 
         if (path is null)
@@ -38,6 +39,9 @@ internal sealed class MountDevice
 
     /// <value>Why the source could not be looked up.</value>
     public Sentence? Trouble { get; }
+
+    /// <value>The trouble is this machine's, and says nothing about the device.</value>
+    public bool IsUnasked { get; }
 
     /// <value>The source names a device or an image that this node does not have now.</value>
     public bool IsMissing { get; }

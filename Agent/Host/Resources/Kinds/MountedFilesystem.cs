@@ -97,7 +97,7 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         }
 
         if (device.Trouble is { } trouble)
-            return ResourceWord.Unknown(trouble);
+            return device.IsUnasked ? ResourceWord.Unasked(trouble) : ResourceWord.Unknown(trouble);
         if (device.IsMissing && top is not null && MountDevice.NumberOf(top) is not null)
             return ResourceWord.Unknown(
                 $"{_source} cannot be found, and {top.Source} on {directory} may be the same disk: unmount it or correct the device");
@@ -114,7 +114,7 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         if (trouble is null)
             return ResourceWord.Running($"mounted on {mount.Directory}");
         // A restart kills the users of a mount whose server may only be rebooting, so it has to be asked for.
-        return resource.MustAnswer is true ? trouble : ResourceWord.Impaired(trouble.Detail);
+        return resource.MustAnswer is true || trouble.IsUnasked ? trouble : ResourceWord.Impaired(trouble.Detail);
     }
 
     /// <summary>Resolving the path would touch the file system.</summary>

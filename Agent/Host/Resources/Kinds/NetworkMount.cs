@@ -27,6 +27,7 @@ internal static class NetworkMount
         if (end.Survivor is { } process)
             Stuck[mount] = process;
         return end.Ok || end.Missing ? null
+            : end.WasPrevented ? ResourceWord.Unasked(end.Reason)
             : end.ExitCode is null ? Silent(mount, longest)
             : ResourceWord.Unknown($"mounted on {mount.Directory}, but unusable: {end.Said}");
     }

@@ -69,6 +69,7 @@ internal static class OcfAgent
         var word = end switch
         {
             { Missing: true } => ResourceWord.NotInstalled(end.Reason),
+            { WasPrevented: true } => ResourceWord.Unasked(end.Reason),
             { ExitCode: null } => ResourceWord.Unknown(end.Said is "" ? end.Reason : $"{end.Reason}: {end.Said}"),
             _ => Read(end),
         };

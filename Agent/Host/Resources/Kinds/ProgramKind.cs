@@ -28,6 +28,9 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
     /// <value>The part of a program's output that tells why it has failed.</value>
     public Func<ProgramEnd, string> Reason { get; init; } = end => end.Said;
 
+    /// <value>A second opinion on the word of a recurring monitor.</value>
+    public Func<ResourceWord, ResourceWord> Review { get; init; } = word => word;
+
     public bool StartsInBackground { get; init; } = true;
 
     public ActionResult Start(TimeSpan longest) =>
@@ -52,12 +55,14 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
         if (call(new ProgramTask("status", longest, interval)) is not { } status)
             return null;
         var end = ProgramRun.Run(status, longest, cancellation);
-        return end switch
+        var word = end switch
         {
             { Missing: true } => ResourceWord.NotInstalled(end.Reason),
-            { ExitCode: null } => ResourceWord.Unknown($"{status}: {WithOutput(end.Trouble!, end)}"),
+            { WasPrevented: true } => ResourceWord.Unasked(end.Reason),
+            { ExitCode: null } => ResourceWord.Unknown($"{status}: {WithOutput(end.Trouble!, end)}") with { HasTimedOut = true },
             _ => read(end),
         };
+        return word is not null && interval > TimeSpan.Zero && !cancellation.IsCancellationRequested ? Review(word) : word;
     }
 
     private ActionResult Run(string verb, TimeSpan longest, out ProgramEnd end, CancellationToken cancellation = default)

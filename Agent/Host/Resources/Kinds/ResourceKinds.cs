@@ -35,9 +35,7 @@ internal static class ResourceKinds
     {
         IpResource or DirectorResource => new(Create: null, [], Unit: null, Directory: null),
         SystemdResource unit => new(_ => SystemdUnit.Of(unit), [], SystemdUnit.FullName(unit.Unit), Directory: null),
-        // Distributions pass the calls of an init script on to the unit of its name.
-        LsbResource lsb => new(_ => InitScript.Of(lsb), [InitScript.PathOf(lsb.Script)],
-            Path.GetFileName(lsb.Script).Replace(".sh", "", StringComparison.Ordinal) + ".service", Directory: null),
+        LsbResource lsb => new(_ => InitScript.Of(lsb), [InitScript.PathOf(lsb.Script)], InitScript.UnitOf(lsb), Directory: null),
         OcfResource ocf => new(around => Ocf(ocf, around), [OcfAgent.PathOf(ocf, KindSurroundings.DefaultOcfRoot)],
             Unit: null, ocf.Has(ResourceTraits.Mounts) ? ocf.Parameters.GetValueOrDefault("directory") : null),
         PrimaryResource role => new(around => Role(role, around), [], Unit: null, Directory: null),

@@ -14,15 +14,37 @@ internal static class SystemdUnit
         [".service", ".socket", ".target", ".mount", ".automount", ".swap", ".timer", ".path", ".slice"];
 
     private static readonly TimeSpan LongestQuery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestGreeting = TimeSpan.FromSeconds(2);
+
+    private static ResourceWord Silence => ResourceWord.Unasked($"systemd does not answer");
 
     public static IResourceKind Of(SystemdResource resource) => new ProgramKind(
         task => task.Verb == "status"
             ? new ProgramCall("systemctl", "show", Properties, resource.Unit) { Environment = PlainWords.Environment }
             : new ProgramCall(["systemctl", task.Verb, .. JobMode(task), resource.Unit]) { Environment = PlainWords.Environment },
-        end => end.Ok ? Read(end.Output) : ResourceWord.Unknown($"{end.ExitCode}: {end.Said}"))
+        end => end.Ok ? Read(end.Output) : ResourceWord.Unasked($"{end.ExitCode}: {end.Said}"))
     {
         StartsInBackground = false,
+        Review = word => Review(resource.Unit, word),
     };
+
+    /// <summary>systemd only knows whether the unit's processes exist. So its silence is no failure while they do.</summary>
+    public static ResourceWord Review(string unit, ResourceWord word)
+    {
+        if (word is { IsUnasked: false, HasTimedOut: false })
+        {
+            UnitProcesses.Note(unit, isActive: word.Condition == ResourceCondition.Running);
+            return word;
+        }
+
+        if (UnitProcesses.HaveEnded(unit))
+            return ResourceWord.Unknown($"systemd cannot be asked, and the unit's processes have ended");
+        return word.HasTimedOut ? Silence : word;
+    }
+
+    /// <summary>For an init script, whose status may only be waiting for systemd.</summary>
+    public static ResourceWord ReviewScript(string unit, ResourceWord word) =>
+        word.HasTimedOut && UnitProcesses.Exist(unit) && IsSilent() ? Silence : word;
 
     /// <summary>With the suffix that systemctl assumes.</summary>
     public static string FullName(string unit) =>
@@ -59,6 +81,9 @@ internal static class SystemdUnit
         // Without a job, "deactivating" follows a crash.
         return word with { InTransition = properties.GetValueOrDefault("Job") is not (null or "" or "0") };
     }
+
+    private static bool IsSilent() =>
+        ProgramRun.Run(new ProgramCall("systemctl", "is-system-running"), LongestGreeting) is { ExitCode: null, Missing: false };
 
     /// <summary>
     /// They hang in the kernel, or the unit has SendSIGKILL=no; the other kill modes leave processes on purpose. systemd keeps a control

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Linux.Processes;
 
 namespace ClusterPortal.Agent.Host.State.Control;
 
@@ -37,7 +38,7 @@ public sealed class ControlServer : IDisposable
 
         File.SetUnixFileMode(_path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         _listener.Listen(8);
-        new Thread(Serve) { Name = "control", IsBackground = true }.Start();
+        _ = Threads.Start("control", Serve);
     }
 
     public void Dispose()

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Host.State.Control;
@@ -21,7 +22,7 @@ internal sealed class SummarySocket : IDisposable
     private readonly Socket _listener = Open();
 
     public SummarySocket(string stateDirectory, Func<StatusSummary> read) =>
-        new Thread(() => Serve(AddressOf(stateDirectory), read)) { Name = "summary", IsBackground = true }.Start();
+        _ = Threads.Start("summary", () => Serve(AddressOf(stateDirectory), read));
 
     /// <exception cref="AgentException">No agent answers.</exception>
     public static StatusSummary Read(string stateDirectory)

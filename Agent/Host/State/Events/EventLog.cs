@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Monitoring;
 using Microsoft.Extensions.Logging;
@@ -28,7 +29,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
     private readonly Queue<NodeEvent> _queue = new();
     private readonly List<NodeEvent> _batch = []; // logged, but not written yet
     private readonly SemaphoreSlim _durable = new(0, 1);
-    private readonly Thread _thread;
+    private Task? _thread;
     private readonly Dictionary<string, StrongBox<long>> _counts =
         EventCounters.All.ToDictionary(name => name, _ => new StrongBox<long>(), StringComparer.Ordinal);
 
@@ -48,7 +49,6 @@ public sealed partial class EventLog : IEventSink, IDisposable
         _time = time;
         _log = log;
         Flaps = new FlapWatch(time);
-        _thread = new Thread(Write) { Name = "events", IsBackground = true };
     }
 
     public HybridClock Clock { get; }
@@ -63,7 +63,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
     public void Open(IReadOnlyList<NodeEvent>? inherited = null)
     {
         _batch.AddRange(inherited ?? []);
-        _thread.Start();
+        _thread = Threads.Start("events", Write);
     }
 
     /// <summary>Stops writing until <see cref="Resume"/>. False: a write has not ended within that time.</summary>
@@ -165,7 +165,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
         }
 
         // A disk that hangs keeps the thread or a reader, and with it the spool.
-        if (!_thread.IsAlive || !_thread.Join(TimeSpan.FromSeconds(2)) || !_spoolLock.TryEnter(DiskPatience))
+        if (_thread is not { IsCompleted: false } || !_thread.Wait(TimeSpan.FromSeconds(2)) || !_spoolLock.TryEnter(DiskPatience))
             return;
         _spool?.Dispose();
         _spoolLock.Exit();

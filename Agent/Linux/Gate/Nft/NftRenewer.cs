@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Linux.Gate;
@@ -9,7 +10,7 @@ namespace ClusterPortal.Agent.Linux.Gate;
 internal sealed class NftRenewer(Action renew) : IDisposable
 {
     private readonly AutoResetEvent _asked = new(initialState: false);
-    private Thread? _thread;
+    private Task? _thread;
     private volatile bool _ending;
 
     /// <summary>Before the first <see cref="Ask"/>; again it does nothing.</summary>
@@ -17,8 +18,7 @@ internal sealed class NftRenewer(Action renew) : IDisposable
     {
         if (_thread is not null)
             return;
-        _thread = new Thread(Run) { Name = "lease", IsBackground = true };
-        _thread.Start();
+        _thread = Threads.Start("lease", Run);
     }
 
     /// <summary>Returns at once. Requests made during a renewal become one.</summary>
@@ -30,7 +30,7 @@ internal sealed class NftRenewer(Action renew) : IDisposable
             return;
         _ending = true;
         _asked.Set();
-        _thread?.Join();
+        _thread?.Wait();
         _asked.Dispose();
     }
 

@@ -8,6 +8,9 @@ internal class CheckFailedException(Sentence message) : Exception(message.ToStri
     public Sentence Said => message;
 }
 
+/// <summary>This node could not run the check, which says nothing about the server.</summary>
+internal sealed class UnaskedException(Sentence message) : CheckFailedException(message);
+
 /// <summary>A database server refuses.</summary>
 /// <param name="code">Its own: an SQLSTATE, or the number of an error of MySQL.</param>
 /// <param name="message">Its own words.</param>

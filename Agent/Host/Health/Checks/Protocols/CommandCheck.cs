@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Health.Checks.Protocols;
@@ -14,8 +15,10 @@ internal static class CommandCheck
     {
         var call = new ProgramCall([.. attempt.Check.Command.Select(a => Fill(a, attempt.Target))]);
         // It waits on its thread, which is therefore none of the pool's.
-        var end = await Task.Factory.StartNew(() => ProgramRun.Run(call, Timeout.InfiniteTimeSpan, attempt.Deadline), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var end = await Threads.Call("command check", () => ProgramRun.Run(call, Timeout.InfiniteTimeSpan, attempt.Deadline));
         attempt.Heard = CheckOutcome.Readable(end.Said);
+        if (end.WasPrevented)
+            throw new UnaskedException(end.Reason);
         attempt.Deadline.ThrowIfCancellationRequested();
         if (attempt.Check.DynamicWeight is true && end.ExitCode is >= 2 and <= 255 and var code)
         {
