@@ -73,7 +73,10 @@ public static class NodeWarning
     /// </summary>
     public const string NoCurrentCopy = "no-current-copy";
 
-    /// <summary>A primary has had fewer standbys than its commits need for 6 s, cannot save its data, or refuses all writes.</summary>
+    /// <summary>
+    /// A primary has had fewer standbys than its commits need for 6 s, cannot save its data, refuses all writes, or
+    /// <see href="resources.md#a-primary-whose-disk-hangs">waits for its disk</see>.
+    /// </summary>
     public const string CannotCommit = "cannot-commit";
 
     /// <summary>

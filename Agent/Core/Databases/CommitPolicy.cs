@@ -51,12 +51,12 @@ internal sealed class CommitPolicy(string node)
     }
 
     /// <param name="patience">How long commits wait for a standby. Null: for ever, and the administrator owns the setting.</param>
-    /// <param name="hasLostVip">The standbys cannot reach it, and may have to take over. A mark would forbid that.</param>
-    public CommitDecision OfPrimary(CopyComparison copies, CopyReading own, TimeSpan? patience, bool hasLostVip, Instant now)
+    /// <param name="mayNeedSuccessor">It has lost its VIP or its disk, so a standby may have to take over. A mark would forbid that.</param>
+    public CommitDecision OfPrimary(CopyComparison copies, CopyReading own, TimeSpan? patience, bool mayNeedSuccessor, Instant now)
     {
         _standbys.Take(own, copies.Nodes, now);
         var isMarked = copies.IsAlone(node);
-        var mayGoAlone = isMarked || !hasLostVip;
+        var mayGoAlone = isMarked || !mayNeedSuccessor;
         if (!mayGoAlone)
             _standbys.ExcuseSilence();
         if (patience is null && !isMarked && _stage == Stage.Synchronous)

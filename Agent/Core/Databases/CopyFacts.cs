@@ -19,6 +19,16 @@ public enum CopyPhase
     NeedsRebuild,
 }
 
+/// <summary>The numbers are those of the attribute table.</summary>
+public enum CopyDisk
+{
+    Untested,
+
+    /// <summary>Of a primary. That asks the standbys to test theirs.</summary>
+    Hangs,
+    Works,
+}
+
 /// <summary>What a node publishes about its copy's data, after the words of its <see cref="CopyState"/>.</summary>
 /// <param name="Position">Only while it is comparable.</param>
 /// <param name="Parent">The history before that one.</param>
@@ -39,6 +49,8 @@ public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, 
     /// <value>As primary, its agent expects that an absent standby may still run.</value>
     public bool KnowsOfHolds { get; init; } = true;
 
+    public CopyDisk Disk { get; init; }
+
     /// <summary>Null: the node is absent, has not looked at its copy, or tells no facts.</summary>
     public static CopyFacts? In(AttributeTable table, string clone, string node) =>
         CopyState.In(table, clone, node).Facts?.Split(' ') is [var phase, var history, var offset, var parent, var round, .. var later]
@@ -46,9 +58,11 @@ public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, 
             {
                 Database = later.FirstOrDefault(Unknown),
                 KnowsOfHolds = later is [_, Holds, ..],
+                Disk = (CopyDisk)CopyState.Number(later.ElementAtOrDefault(2) ?? ""),
             }
             : null;
 
     public string ToText() => string.Create(CultureInfo.InvariantCulture,
-        $"{(int)Phase} {Position.History ?? "-"} {Position.Offset} {Parent} {Round} {Database} {(KnowsOfHolds ? Holds : Unknown)}");
+        $"{(int)Phase} {Position.History ?? "-"} {Position.Offset} {Parent} {Round} {Database} {(KnowsOfHolds ? Holds : Unknown)}")
+        + (Disk == CopyDisk.Untested ? "" : string.Create(CultureInfo.InvariantCulture, $" {(int)Disk}"));
 }

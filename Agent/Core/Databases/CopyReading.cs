@@ -44,6 +44,9 @@ public sealed record CopyReading(string Database, LogPosition Position)
     /// </value>
     public string? WriteRefusal { get; init; }
 
+    /// <value>One of its processes is writing or flushing the log, or waits for another that is.</value>
+    public bool WaitsForLog { get; init; }
+
     /// <value>It forgets its position in a restart, and replaces its data by itself if it cannot follow.</value>
     public bool IsInMemory { get; init; }
 

@@ -38,6 +38,11 @@ public sealed class CopyTracker(string node)
     /// <value>To be carried out once all writes of the last <see cref="Take"/> are stored.</value>
     public SettingChange Setting { get; private set; }
 
+    /// <value>Of a primary that gives no reading, for the next <see cref="Take"/>.</value>
+    public ServerPulse Pulse { get; set; } = ServerPulse.None;
+
+    internal DiskStall Stall { get; private set; } = new();
+
     public bool ReplayStandsStill => _replay.StandsStill;
 
     /// <summary>The server has begun or ended an action, so earlier readings no longer hold.</summary>
@@ -51,6 +56,7 @@ public sealed class CopyTracker(string node)
         _keeper = new(node);
         _commits = new(node);
         Setting = SettingChange.None;
+        Stall = new();
         _replay = new(Tolerance);
         _goal = (ulong.MaxValue, Instant.Past);
         _vacantSince = Instant.Never;
@@ -67,7 +73,7 @@ public sealed class CopyTracker(string node)
         var isVacant = !holdsRole && (copies.Primary is null || copies.Round > 0);
         _vacantSince = isVacant ? Instant.Min(_vacantSince, now) : Instant.Never;
         IsLate = isVacant && now - _vacantSince >= RecoveryDeadline;
-        Facts = holdsRole ? new(CopyPhase.Primary) : JudgeStandby(copies, reading, isVacant, now);
+        Facts = holdsRole ? JudgePrimary(copies, reading, now) : JudgeStandby(copies, reading, isVacant, now);
         var isUnwell = holdsRole ? reading?.ReadyStandbys < reading?.NeededStandbys : Facts.Phase == CopyPhase.Behind;
         // The standby has no fault, but it cannot take over until its primary has ended the mark.
         if (Facts.Phase == CopyPhase.Replicating && copies.Record is { IsAlone: true })
@@ -92,9 +98,16 @@ public sealed class CopyTracker(string node)
         IsStray = copies.IsStray(node, reading);
         if (IsStray)
             return [];
-        var decision = _commits.OfPrimary(copies, reading, Patience, HasLostVip, now);
+        var decision = _commits.OfPrimary(copies, reading, Patience, mayNeedSuccessor: HasLostVip || Stall.HasBegun, now);
         Setting = decision.Change;
         return _keeper.Advance(copies, reading, decision, HasLostVip, now);
+    }
+
+    private CopyFacts JudgePrimary(CopyComparison copies, CopyReading? reading, Instant now)
+    {
+        var otherDiskWorks = copies.Nodes.Any(other => copies.FactsOf(other) is { Phase: CopyPhase.Replicating, Disk: CopyDisk.Works });
+        Stall.Take(reading, Pulse, otherDiskWorks, now);
+        return new(CopyPhase.Primary) { Disk = Stall.IsLasting ? CopyDisk.Hangs : CopyDisk.Untested };
     }
 
     private CopyFacts JudgeStandby(CopyComparison copies, CopyReading? reading, bool isVacant, Instant now)

@@ -19,6 +19,9 @@ public sealed record ActionResult
     /// <value>It failed before it could change anything, because this node cannot run the resource.</value>
     public bool DidNothing { get; init; }
 
+    /// <value>Repeating this stop would only hold up the fencing that follows its failure.</value>
+    public bool IsFinal { get; init; }
+
     /// <value>Its processes that outlived SIGKILL.</value>
     public IReadOnlyList<string> Survivors { get; init; } = [];
 

@@ -47,6 +47,7 @@ public sealed class CopyStatus
     public string? Warning => Watch switch
     {
         { Hold: { NeedsRebuild: true, Reason: { } reason } } => NodeWarning.Of(NodeWarning.CopyNeedsRebuild, $"{Name}: {reason}"),
+        { Stall.IsLasting: true } => NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {RoleControl.DiskHangs}"),
         { Phase: CopyPhase.Primary, Reading.WriteObstacle: { } obstacle } =>
             NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {obstacle}"),
         { Reading.WriteObstacle: { } obstacle } => NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it cannot take over: {obstacle}"),

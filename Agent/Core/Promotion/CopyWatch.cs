@@ -12,7 +12,9 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly CopyTracker _tracker = new(session.Node);
+    private readonly DiskTest _diskTest = new(session.Clock);
     private (string? Primary, ulong Round, bool IsAlone, int Leaving) _seen;
+    private bool _hasToldOfDisk;
     private Instant _allStoppedSince = Instant.Never;
 
     /// <summary>Rises with each action, which voids the readings and writes that are under way.</summary>
@@ -40,10 +42,15 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
 
     public bool ReplayStandsStill => _tracker.ReplayStandsStill;
 
+    public DiskStall Stall => _tracker.Stall;
+
     /// <value>No copy has run or been starting for longer than a recovery takes.</value>
     public bool AreAllStopped { get; private set; }
 
     public CopyComparison Copies => new(session.Table, host.Clone.Name, host.Nodes) { Unseen = session.UnseenCopies };
+
+    private CopyFacts Facts =>
+        Phase == CopyPhase.Replicating && _hasToldOfDisk ? _tracker.Facts with { Disk = CopyDisk.Works } : _tracker.Facts;
 
     private RoutineJob Looks => field ??= new(session.Clock, Look);
 
@@ -128,7 +135,22 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     private void Repeat()
     {
         Looks.Request();
+        TestDisk();
         session.Clock.After(Interval, Repeat);
+    }
+
+    /// <summary>Apart from the looks, which may hang with the disk, and would then leave the last success standing.</summary>
+    private void TestDisk()
+    {
+        if (Phase == CopyPhase.Replicating && host.Database is IDiskDatabase disk && PrimaryHangs(Copies))
+            _ = _diskTest.Repeat(disk);
+        if (_hasToldOfDisk != _diskTest.Passes)
+        {
+            _hasToldOfDisk = _diskTest.Passes;
+            Publish();
+        }
+
+        static bool PrimaryHangs(CopyComparison copies) => copies.Primary is { } node && copies.FactsOf(node)?.Disk == CopyDisk.Hangs;
     }
 
     private async Routine Look()
@@ -138,6 +160,8 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
         var (generation, copies, state) = (_generation, Copies, turns.State);
         var runs = state is { Role: not CopyRole.Stopped, Failed: false };
         var reading = runs ? await database.Read() : null;
+        var isSilentPrimary = runs && reading is null && state.Role == CopyRole.Primary;
+        _tracker.Pulse = isSilentPrimary && database is IDiskDatabase silent ? await silent.TakePulse() : ServerPulse.None;
         var files = database is IDiskDatabase disk ? await disk.LookAtFiles() : null;
         // A standby may have followed a promotion that the earlier table does not show.
         if (generation != _generation || state.Role != turns.State.Role || copies.Record?.Floor.History != Copies.Record?.Floor.History)
@@ -184,5 +208,5 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
             _tracker.OnSettingChanged(change, session.Clock.Now);
     }
 
-    private void Publish() => turns.Change(turns.State with { Facts = host.Database is null ? null : _tracker.Facts.ToText() });
+    private void Publish() => turns.Change(turns.State with { Facts = host.Database is null ? null : Facts.ToText() });
 }

@@ -26,6 +26,9 @@ public interface ICopyHost
 
     TimeSpan Deadtime { get; }
 
+    /// <value>This node has a fence device.</value>
+    bool CanBeFenced { get; }
+
     /// <value>Null: the cluster has only the OCF agent's exit codes and scores.</value>
     IDatabase? Database { get; }
 

@@ -29,6 +29,9 @@ public interface IDiskDatabase : IDatabase
 
     Routine<ServerPulse> TakePulse();
 
+    /// <summary>Writes beside the data and the log, and flushes that. It does not return while a disk hangs.</summary>
+    Routine<bool> TestDisk();
+
     Routine<ControlFile> ReadControlFile();
 
     /// <summary>Makes the server, as primary, wait for one of these standbys. That outlasts its restart.</summary>

@@ -87,6 +87,9 @@ internal sealed class LocalCopy
     /// <value>It was stopped only so that another copy could be promoted. That is no failure, and its monitor starts it again.</value>
     public bool HasYielded { get; private set; }
 
+    /// <value>It has failed because its disk hangs, and its processes have not been seen to end.</value>
+    public bool HasHungDisk { get; private set; }
+
     public Instant MonitoredAt { get; private set; } = Instant.Past;
 
     /// <value>Of the last monitor.</value>
@@ -152,6 +155,7 @@ internal sealed class LocalCopy
     {
         DemotedAt = Instant.Past;
         HasYielded = false;
+        HasHungDisk = false;
     }
 
     public void OnRecoveryFailed() => YieldsUntil = Now + CopyTracker.RecoveryDeadline;
@@ -164,6 +168,12 @@ internal sealed class LocalCopy
 
     /// <summary>The server counts as failed and is killed: a clean shutdown needs room, and sends its log to the standbys.</summary>
     public void OnMustBeKilled() => Enter(Stage with { Failed = true });
+
+    public void OnDiskHung()
+    {
+        HasHungDisk = true;
+        OnMustBeKilled();
+    }
 
     /// <summary>Replication that works shows that a failed notification has done no harm.</summary>
     public void OnReplicating() => _turns.FailedNotice = null;
@@ -314,6 +324,7 @@ internal sealed class LocalCopy
 
     private void MarkStopped()
     {
+        HasHungDisk = false;
         if (State.Role == CopyRole.Stopped)
             return;
         _turns.Change(CopyState.Stopped);

@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Routines;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Promotion;
@@ -9,6 +10,10 @@ namespace ClusterPortal.Agent.Core.Promotion;
 /// <summary>Starts by promoting a copy and stops by demoting it. A secondary counts as stopped.</summary>
 internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
 {
+    public static Sentence DiskHangs => $"its disk does not answer";
+
+    private static Sentence OutlivesKill => $"its disk does not answer, and its processes cannot be killed";
+
     public async Routine<ActionResult> Start(TimeSpan longest)
     {
         if (copy is { IsCoordinated: true, IsHealthy: true, IsPrimary: true })
@@ -32,6 +37,8 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
     /// <summary>Where a demotion does not end the role for certain, the copy is stopped.</summary>
     public async Routine<ActionResult> Stop(TimeSpan longest, CancellationToken cancellation)
     {
+        if (copy.HasHungDisk)
+            return await Abandon();
         if ((await Ask(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero,
             cancellation)).Condition == ResourceCondition.Stopped)
             return ActionResult.Done;
@@ -46,6 +53,9 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
 
     public async Routine<ResourceWord> Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
+        if (copy is { HasHungDisk: true, Host.Database: IDiskDatabase dying } && !(await dying.HasEnded() && await copy.TryKill()))
+            return ResourceWord.Unknown(OutlivesKill);
+
         // The OCF agent would take the scores of the standbys that cannot reach the VIP. The server's answer shows that it runs.
         var isCutOff = copy.Session.TroubleOf(role.Of) != RoleTrouble.None && copy.Watch is { Reading.IsPrimary: true, IsStray: false };
         if (interval > TimeSpan.Zero && isCutOff && copy is { IsHeld: true, IsHealthy: true })
@@ -69,8 +79,15 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
             return ResourceWord.Unknown(CopyHold.DiskIsFull(full)) with { Unreachable = true };
         }
 
+        if (copy.IsHeld && interval > TimeSpan.Zero && StandbyHasBetterDisk(longest))
+        {
+            copy.OnDiskHung();
+            return ResourceWord.Unknown(DiskHangs) with { Unreachable = true };
+        }
+
         // The server itself works, so it is demoted and keeps its data.
-        if (copy.IsHeld && interval > TimeSpan.Zero && copy.Watch.Reading?.WriteObstacle is { } obstacle && StandbysCouldCommit())
+        if (copy.IsHeld && interval > TimeSpan.Zero && copy.Watch.Reading?.WriteObstacle is { } obstacle
+            && StandbysCouldCommit(copy.Watch.Reading))
             return ResourceWord.Unknown(obstacle) with { Unreachable = true };
 
         return !copy.IsHeld ? ResourceWord.Stopped(copy.IsHealthy ? $"{role.Of} is secondary" : word.Detail)
@@ -101,6 +118,13 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         if (stop.Ok)
             copy.OnYielded();
         return stop;
+    }
+
+    /// <summary>Every action of the OCF agent would wait for the disk until its timeout. If the kill fails too, only fencing helps.</summary>
+    private async Routine<ActionResult> Abandon()
+    {
+        copy.OnRoleDoubted();
+        return await copy.TryKill() ? ActionResult.Done : ActionResult.Failed(OutlivesKill) with { IsFinal = true };
     }
 
     /// <summary>A healthy DRBD primary refuses while its device is open, and the caller repeats the demotion.</summary>
@@ -163,15 +187,19 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
     /// <summary>Such a server passes its monitor while writes fail. It still serves reads, unless the standbys can do better.</summary>
     private async Routine<string?> FullFolder()
     {
-        if (copy.Host.Database is not IDiskDatabase disk || (copy.IsHealthy && !StandbysCouldCommit()))
+        if (copy.Host.Database is not IDiskDatabase disk || (copy.IsHealthy && !StandbysCouldCommit(copy.Watch.Reading)))
             return null;
         return (await disk.LookAtFiles()).FullFolder;
     }
 
+    /// <summary>Without fencing, no standby could start before the disk is back. Under the mark, none could at all.</summary>
+    private bool StandbyHasBetterDisk(TimeSpan timeout) => copy.Watch.Stall.CallsForFailover(timeout) && copy.Host.CanBeFenced
+        && copy.Watch.Copies.Record is { IsAlone: false } && StandbysCouldCommit(copy.Watch.Stall.LastReading);
+
     /// <summary>One standby could take over, and may commit alone, or enough others would be left to confirm its commits.</summary>
-    private bool StandbysCouldCommit()
+    private bool StandbysCouldCommit(CopyReading? own)
     {
-        if (copy.Watch.Reading is not { } own || copy.Watch.Copies.ReplicatingCopies == 0)
+        if (own is null || copy.Watch.Copies.ReplicatingCopies == 0)
             return false;
         var needed = copy.Watch.Commits.Patience is null ? own.NeededStandbys : 0;
         return own.Followers.Count(follower => follower.Applied is not null) > needed;

@@ -50,6 +50,9 @@ internal sealed class ServerMonitor(ICopyHost host, AgentCalls calls, AttributeS
         var pulse = host.Database is IDiskDatabase disk ? await disk.TakePulse() : ServerPulse.None;
         if (pulse.IsSuspended)
             return null;
+        // A kill could not end it. For a primary, RoleControl decides whether a standby would do better.
+        if (pulse.WaitsForDisk && pulse.SinceLogWritten >= timeout / 2)
+            return RoleControl.DiskHangs;
         if (monitor.IsUnasked)
             return monitor.Detail;
         if (answer.Condition == ServerCondition.Unasked)

@@ -57,11 +57,12 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         {
             var left = until - LeaseClock.Now;
             var hung = _hungStart.Word(); // it may complete during the stop, which then has to run again
-            var refusal = kind.Stop(left > Pause ? left : Pause, cancellation).Failure;
+            var stop = kind.Stop(left > Pause ? left : Pause, cancellation);
+            var refusal = stop.Failure;
             var word = hung ?? Ask(TimeSpan.Zero, cancellation);
             if (Proves(word, refusal))
                 return Stopped();
-            if (LeaseClock.Now + Pause >= until || cancellation.IsCancellationRequested)
+            if (stop.IsFinal || LeaseClock.Now + Pause >= until || cancellation.IsCancellationRequested)
                 return refusal ?? (Sentence)$"its stop succeeded, but then its status was: {word!.Detail}";
         }
     }

@@ -25,7 +25,7 @@ public sealed class UnaskedTests
         var note = cluster.PathOf("stopped");
         NotifyHook[] hooks =
         [
-            new() { On = NotifyEvent.Started, Command = ["true"] }, new() { On = NotifyEvent.Stopped, Command = ["touch", note] },
+            new() { On = NotifyEvent.Start, Command = ["true"] }, new() { On = NotifyEvent.Stop, Command = ["touch", note] },
         ];
         cluster.Start([new Group { Name = "g", Resources = [Vip], Notify = hooks }]);
         cluster.WaitForOwner(1);

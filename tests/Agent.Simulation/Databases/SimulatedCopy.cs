@@ -86,11 +86,15 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
             for (var until = Now + TimeSpan.FromMilliseconds(resource.StopTimeoutMs); Now < until;
                 await this.Delay(TimeSpan.FromSeconds(0.5)))
             {
-                await Core.Stop(resource as PrimaryResource, until - Now, CancellationToken.None);
-                if (await Ask(resource) is not { Condition: ResourceCondition.Stopped })
-                    continue;
-                _machine.Kernel.Records.Remove(group, resource);
-                return null;
+                var stop = await Core.Stop(resource as PrimaryResource, until - Now, CancellationToken.None);
+                if (await Ask(resource) is { Condition: ResourceCondition.Stopped })
+                {
+                    _machine.Kernel.Records.Remove(group, resource);
+                    return null;
+                }
+
+                if (stop.IsFinal)
+                    return stop.Failure;
             }
 
             return Sentence.Verbatim("it does not stop");

@@ -27,6 +27,8 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public TimeSpan Deadtime => TimeSpan.FromMilliseconds(cluster.Topology.Timing.DeadtimeMs);
 
+    public bool CanBeFenced => FencePlan.Levels(cluster.Topology, server.Machine.Name).Count > 0;
+
     public IDatabase? Database => Clone.Coordinated == true ? this : null;
 
     private int Status => server switch
@@ -50,7 +52,7 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
             cluster.Pause?.NoteHarm($"{server.Machine.Name} calls {call.Verb} for {Clone.Name}");
         if (server.Sickness == Sickness.NoProcesses)
             return await Answer(() => new AgentResult(ExitCode: null, ResourceWord.Unasked(Sentence.Verbatim("no process starts"))));
-        var hangs = server.HangsIn == call.Verb || !server.CanBeAsked;
+        var hangs = server.HangsIn == call.Verb || !server.CanBeAsked || (server.HasHungDisk && call.Verb is not ("monitor" or "notify"));
         server.HangsIn = server.HangsIn == call.Verb ? null : server.HangsIn;
         var takes = hangs ? 2 * call.Longest : Moment(300) + (call.Verb == "start" ? server.Slowness : default);
         int? code = await Spend(takes, call.Longest, cancellation) ? await Act(call, cancellation) : null;
@@ -80,14 +82,24 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
     public Routine<DataFiles> LookAtFiles() =>
         Answer(() => new DataFiles("/data", server.Stamp, server.IsFull ? "/data" : null) { Divergence = server.Divergence });
 
-    public Routine<ServerPulse> TakePulse() =>
-        Answer(() => server.LogWrittenAt == Instant.Past ? ServerPulse.None : new(clock.Now - server.LogWrittenAt));
+    public async Routine<ServerPulse> TakePulse()
+    {
+        var sinceLogWritten = server.LogWrittenAt == Instant.Past ? TimeSpan.MaxValue : clock.Now - server.LogWrittenAt;
+        return new(sinceLogWritten, WaitsForDisk: server is { Runs: true, HasHungDisk: true });
+    }
+
+    public async Routine<bool> TestDisk()
+    {
+        while (server.HasHungDisk)
+            await clock.Delay(Slice);
+        return await Answer(() => server.Sickness != Sickness.NoProcesses);
+    }
 
     public Routine<bool> NoteDivergence(Divergence divergence) => Change(() => server.Divergence = divergence);
 
     public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) => Answer(() =>
     {
-        if (server is not { Runs: true, HasNoFreeConnection: false, RefusesSettings: false, CanBeAsked: true })
+        if (server is not { Runs: true, HasNoFreeConnection: false, RefusesSettings: false, CanBeAsked: true, HasHungDisk: false })
             return false;
         var step = nodes.Count == 0 ? "clears its setting" : "restores its setting";
         cluster.Trace.Write(server.Machine.Name, $"DATABASE {step}");
@@ -118,7 +130,7 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public Routine<bool> HasEnded() => Answer(() => !server.Runs);
 
-    public Routine<bool> Kill() => Change(server.Crash);
+    public Routine<bool> Kill() => Answer(server.Kill);
 
     private Routine<bool> Change(Action change) => Answer(() =>
     {
@@ -128,6 +140,8 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     private async Routine<int> Act(AgentCall call, CancellationToken cancellation)
     {
+        if (server.HasHungDisk && call.Verb is not ("monitor" or "notify"))
+            return 1;
         if (server.HasMistypedSetting || server is { Runs: true, HasNoFreeConnection: true })
             return 1;
         if (call.Verb is "demote" or "stop" && server is { IsPrimary: true, HasHungArchiver: true } && !await AwaitArchiver(call.Longest))

@@ -129,7 +129,7 @@ internal sealed class SimulatedDatabase
 
         AcknowledgeLoneWrites();
         Acknowledged = _acknowledged.Count;
-        if (!IsIdle && primary is { IsFull: false, Hangs: false } && primary.Log.Count < Acknowledged + 3)
+        if (!IsIdle && primary is { IsFull: false, Hangs: false, HasHungDisk: false } && primary.Log.Count < Acknowledged + 3)
             Write(primary);
     }
 }

@@ -8,6 +8,7 @@ namespace ClusterPortal.Agent.Simulation.Databases;
 internal sealed class SimulatedServer(Machine machine, SimulatedDatabase database)
 {
     private (List<int> Log, LogPosition[] Forks, bool WasPrimary, bool WasShutDown)? _snapshot;
+    private bool _isKilled;
 
     public Machine Machine => machine;
 
@@ -68,6 +69,18 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     /// <value>Its processes are stuck, until they are killed.</value>
     public bool Hangs { get; set; }
 
+    /// <value>Nothing is written, and the running server cannot be ended. It still answers.</value>
+    public bool HasHungDisk
+    {
+        get;
+        set
+        {
+            field = value;
+            if (!value && _isKilled && Runs)
+                Crash();
+        }
+    }
+
     public Instant LogWrittenAt { get; set; } = Instant.Past;
 
     /// <value>Whether the agent's programs get an answer from it.</value>
@@ -83,6 +96,8 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     {
         machine.Kernel.Services.Add(database.Clone.Identity);
         Setting.Load();
+        Hangs = false;
+        _isKilled = false;
         (WasPrimary, WasShutDown, Stamp) = (false, false, Stamp + 1);
     }
 
@@ -122,7 +137,18 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     {
         IsStray = false;
         Hangs = false;
+        _isKilled = false;
         machine.Kernel.Services.ExceptWith([database.Clone.Identity, database.Role.Identity]);
+    }
+
+    /// <returns>False: its processes end only when the disk is back.</returns>
+    public bool Kill()
+    {
+        _isKilled = HasHungDisk && Runs;
+        Hangs |= _isKilled;
+        if (!_isKilled)
+            Crash();
+        return !Runs;
     }
 
     public void Replay() => (WasPrimary, WasShutDown, Stamp) = (false, true, Stamp + 1);
@@ -130,7 +156,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     /// <summary>Nothing happens to a copy that has diverged.</summary>
     public void Follow(SimulatedServer primary, int lag = 0)
     {
-        if (!primary.Has(Log))
+        if (HasHungDisk || !primary.Has(Log))
             return;
         LogWrittenAt = primary.Log.Count - lag > Log.Count ? machine.Now : LogWrittenAt;
         Log.AddRange(primary.Log.SkipLast(lag).Skip(Log.Count));
@@ -149,6 +175,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public void Repair()
     {
+        HasHungDisk = false;
         Sickness = Sickness.None;
         Hangs = false;
         IsCutOff = false;
@@ -175,6 +202,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
         IsPrimary = IsPrimary || IsStray,
         IsStreaming = database.Standbys.Contains(this),
         WriteObstacle = HasLowLimit && !IsPrimary ? Sentence.Verbatim("max_connections is too low") : null,
+        WaitsForLog = HasHungDisk && IsPrimary && !database.IsIdle,
         IsSynchronous = Setting.IsOn,
         AppliesSettings = Setting.IsApplied,
         NeededStandbys = Setting.IsOn ? 1 : 0,

@@ -3,7 +3,7 @@ namespace ClusterPortal.Agent.Simulation.Histories;
 /// <summary>
 /// The cluster of the PostgreSQL guide under faults that overlap, with no repair but the printed remedies. After each storm, one fault of
 /// the primary must end within the guide's time. In every fourth history the clone is not coordinated. In every second one the primary may
-/// commit alone, and in half of those the third node is a witness.
+/// commit alone, and in half of those the third node is a witness. Every third one has machines that are sick but not dead.
 /// </summary>
 internal sealed class DatabaseDraw
 {
@@ -11,16 +11,24 @@ internal sealed class DatabaseDraw
 
     private static readonly (string Fault, string? End) Unplugged = ("the link goes down on NODE", "the link is back on NODE");
 
+    private static readonly string[] Sicknesses =
+    [
+        "no process starts on NODE", "every program is late on NODE", "every login is late on NODE", "the database of NODE hangs",
+        "the database disk hangs on NODE",
+    ];
+
     private readonly Prng _random;
     private readonly string[] _nodes;
     private readonly bool _isCoordinated;
     private readonly bool _commitsAlone;
+    private readonly bool _hasSickHosts;
     private readonly Tale _tale;
 
     private DatabaseDraw(Plan plan)
     {
         (_random, _isCoordinated) = (new(plan.Seed), plan.Seed % 4 != 0);
         _commitsAlone = plan.Seed % 2 == 1;
+        _hasSickHosts = _isCoordinated && plan.Seed % 3 == 0;
         var hasWitness = plan.Seed % 4 == 1 && plan.Nodes is null or 3;
         var count = hasWitness ? 3 : Math.Max(3, plan.Nodes ?? _random.Pick([3, 3, 3, 4, 5]));
         _nodes = [.. Enumerable.Range(1, count).Select(i => $"host{i}")];
@@ -62,6 +70,8 @@ internal sealed class DatabaseDraw
         for (var faults = 3 + _random.Below(20); faults > 0; faults--)
         {
             var (fault, end) = _isCoordinated && _random.OneIn(10) ? Unplugged : DrawFault();
+            if (_hasSickHosts && _random.OneIn(4))
+                (fault, end) = (_random.Pick(Sicknesses), "the faults of the database end");
             var node = _random.Pick(_nodes);
             var hitsPrimary = _random.OneIn(3);
             foreach (var part in fault.Split("; "))

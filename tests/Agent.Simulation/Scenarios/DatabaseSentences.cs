@@ -36,6 +36,8 @@ internal static class DatabaseSentences
         known.Add("every program is late on {nodes...}", (s, a) => OnEach(s, a[0], server => server.Sickness = Sickness.SlowPrograms));
         known.Add("every login is late on {nodes...}", (s, a) => OnEach(s, a[0], server => server.Sickness = Sickness.SlowLogins));
         known.Add("the database of {node} hangs", (s, a) => On(s, a[0]).Hangs = On(s, a[0]).Runs);
+        known.Add("the database disk hangs on {nodes...}", (s, a) => OnEach(s, a[0], server => server.HasHungDisk = true));
+        known.Add("the database disk works again on {nodes...}", (s, a) => OnEach(s, a[0], server => server.HasHungDisk = false));
         known.Add("the client stops writing", (s, _) => s.Cluster.Database!.IsIdle = true);
         known.Add("the client writes again", (s, _) => s.Cluster.Database!.IsIdle = false);
         known.Add("the archiver of {node} hangs", (s, a) => On(s, a[0]).HasHungArchiver = true);
@@ -65,6 +67,8 @@ internal static class DatabaseSentences
         known.Add("the monitor of {node} says {words...}", (s, a) => Await(s, "30 s", () =>
             On(s, a[0]).Machine.Copy!.Words.Values.Any(word => word.Detail.ToString().Contains(a[1], StringComparison.Ordinal)), () => { }));
         known.Add("no database stops for {time...}", (s, a) => NoneStops(s, Words.Time(a[0])));
+        known.Add("the database of {node} has no warning", (s, a) =>
+            Await(s, "0 s", () => !On(s, a[0]).Machine.Copy!.Core.Status.Warnings.Any(), () => { }));
         known.Add("the database of {node} ends within {time...}", (s, a) => Await(s, a[1], () => !On(s, a[0]).Runs, () => { }));
         known.Add("the database of {node} is alone", (s, a) =>
             Await(s, "10 s", () => On(s, a[0]).Machine.Copy!.Core.Status.Report?.Alone == true, () => { }));

@@ -49,6 +49,8 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
 
     public TimeSpan Deadtime => TimeSpan.FromMilliseconds((around.Topology()?.Timing ?? new()).DeadtimeMs);
 
+    public bool CanBeFenced => around.Topology() is { } topology && FencePlan.Levels(topology, around.Client.Node).Count > 0;
+
     private OcfResource Declared => around.Topology()?.Groups.SelectMany(group => group.Resources).OfType<OcfResource>()
         .FirstOrDefault(declared => declared.Name == Clone.Name) ?? Clone;
 

@@ -44,6 +44,8 @@ internal static class OffloadedDatabase
 
         public Routine<ServerPulse> TakePulse() => thread.Offload(new PostgresPulse(server).Take, _ => ServerPulse.None);
 
+        public Routine<bool> TestDisk() => thread.Offload(() => server.TestDisk(thread.Ending), _ => false);
+
         public Routine<bool> NoteDivergence(Divergence divergence) => thread.Offload(() => server.NoteDivergence(divergence), _ => false);
 
         public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) =>

@@ -11,7 +11,8 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
 
     /// <summary>
     /// A standby has no received position until it has replayed its own log and asks for more. Sessions learn of a change of the
-    /// synchronous standbys from the checkpointer, which reloads its settings only where it sleeps.
+    /// synchronous standbys from the checkpointer, which reloads its settings only where it sleeps. The case of the
+    /// log's wait events differs between versions.
     /// </summary>
     private const string Query = $"""
         select system_identifier, pg_is_in_recovery(),
@@ -22,6 +23,7 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
           pg_size_bytes(current_setting('wal_segment_size')), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
           {PostgresWriteTest.Suspicion},
           exists (select from pg_stat_activity where wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')),
+          exists (select from pg_stat_activity where wait_event ~* '^wal(init)?(write|writelock|sync)$'),
           current_setting('recovery_min_apply_delay') <> '0'
         from pg_control_system(), current_setting('synchronous_standby_names') names;
         select state = 'streaming', sync_state, replay_lsn, application_name, flush_lsn from pg_stat_replication
@@ -46,7 +48,7 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
         isDelayed = rows is [[.., "t"], ..];
         if (!end.Ok || rows.FirstOrDefault() is not
             [var database, var standby, var last, var replay, var streams, var archive, var needs, var size, var paused, var doubt,
-            var reloads, _])
+            var reloads, var waits, _])
             return null;
         var offset = PostgresFiles.Offset(last);
         var applied = PostgresFiles.Offset(replay);
@@ -63,6 +65,7 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
             IsReplayPaused = paused == "t",
             WriteObstacle = paused == "t" ? LowLimit() : null,
             WriteRefusal = doubt == "t" ? PostgresWriteTest.Refusal(server, port) : null,
+            WaitsForLog = waits == "t",
             HasArchive = archive == "t",
             IsSynchronous = needs != "",
             AppliesSettings = reloads == "t",

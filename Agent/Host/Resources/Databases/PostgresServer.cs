@@ -48,6 +48,15 @@ internal sealed class PostgresServer(OcfResource clone)
         return ProgramRun.Run(change, QueryTimeout).Ok && ProgramRun.Run(new("sync", Files.Folder), QueryTimeout).Ok;
     }
 
+    /// <summary>PostgreSQL leaves files with this prefix out of its backups. No timeout could end a write that hangs.</summary>
+    public bool TestDisk(CancellationToken cancellation)
+    {
+        const string script = """for file; do dd if=/dev/zero of="$file" bs=512 count=1 conv=fsync && rm "$file" || exit; done""";
+        const string name = "/pgsql_tmp.clusterportal";
+        var call = AsUser("sh", "-c", script, "sh", Files.Folder + name, Files.LogFolder + name);
+        return ProgramRun.Run(call, Timeout.InfiniteTimeSpan, cancellation).Ok;
+    }
+
     /// <summary>
     /// The cluster's comparison replaces that of pgsqlms, which underrates a standby that has restarted. The score is the one that its
     /// next monitor gives a primary.

@@ -22,6 +22,8 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
 
     public TimeSpan Deadtime => TimeSpan.Zero;
 
+    public bool CanBeFenced => false;
+
     public IDatabase? Database => null;
 
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs);
