@@ -67,6 +67,12 @@ class Cluster:
                                       seconds(story.get("downtimeLowMs")), seconds(story.get("downtimeHighMs")))
                 for story in reversed(stories) if VIP in story["addresses"]}
 
+    def outages(self, began: float) -> list[Incident]:
+        """Only a portal lists an outage in which nothing has moved or restarted. It gives the high end of the downtime."""
+        history = json.loads(self.run(PORTAL, "clusterportal availability -o json"))
+        return [Incident(None, None, outage["cause"]["code"], 0, seconds(outage["durationMs"]))
+                for item in history["items"] for outage in item["outages"] if is_since(outage["startedAt"], began)]
+
     def events(self, desk: str, began: float) -> str:
         return self.run(desk, f"clusterportal events --since {time.monotonic() - began:.0f}s")
 

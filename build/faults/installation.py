@@ -50,7 +50,9 @@ class Installation:
                 self.install(keep)
             self.save()
             stamp.write_text(origin)
-        if not self.lab.group.runs():
+        else:
+            # A run that was killed may have left a fault in the switches.
+            self.lab.group.end()
             self.lab.start_router(keep)
         self.offer_instruments()
         if self.build.agent:

@@ -130,8 +130,9 @@ def record(cell: Cell, seen: Observation) -> Iterator[str]:
 
 
 def first_incident(cell: Cell, seen: Observation, incident: Incident) -> Iterator[str]:
-    if incident.cause not in cell.causes:
-        yield f"The cause is {incident.cause}, and the cell says {' or '.join(cell.causes) or 'that there is no incident'}."
+    is_outage = incident.source is None  # its cause is a problem's code
+    if incident.cause not in (cell.problems if is_outage else cell.causes):
+        yield f"The cell does not expect an incident with the cause {incident.cause}."
     if len(seen.incidents) > 1:
         return
     # The loss began after one answer and ended before the next, each within one interval of the client.

@@ -16,8 +16,8 @@ from traffic import Traffic
 START_SECONDS = 180
 RECOVERY_SECONDS = 60
 STATUS_INTERVAL = 2
-# A problem is sent when it has lasted 15 s, and an event after a few seconds.
-DELIVERY_SECONDS = 20
+# A problem or its end is sent when it has lasted 15 s, and an event after a few seconds.
+DELIVERY_SECONDS = 30
 # The nodes test the VIP every 5 s, and only a test that has once worked can report an outage.
 CALM_SECONDS = 6
 # An alert's fault begins at the last heartbeat or good check, which is before the strike.
@@ -107,6 +107,8 @@ class Trial:
         seen.fenced = self.cluster.fenced()[earlier_fencings:]
         seen.messages = self.cluster.messages(seen.began)
         seen.incidents = [one for key, one in self.cluster.incidents(desk).items() if key not in earlier_incidents]
+        if self.cell.setup.has_portal and not seen.incidents:
+            seen.incidents = self.cluster.outages(seen.began)
         seen.events = self.cluster.events(desk, seen.began)
 
     def has_recovered(self, before: Status) -> bool:
