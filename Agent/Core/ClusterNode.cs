@@ -326,6 +326,7 @@ public sealed partial class ClusterNode
 
     private void SetStandby(StandbyChanged standby)
     {
+        _self.StandbyCause = null;
         if (_self.StandbyRequested == standby.Standby || _departure.Begun)
             return;
         _self.StandbyRequested = standby.Standby;

@@ -113,7 +113,11 @@ public sealed class ClusterView
         Reports.Where(report => report.Attributes is not null).MaxBy(report => (report.Membership.ViewTerm, report.At))?.Attributes ?? [];
 
     /// <value>Those that a wanted group directs, in the order of the topology.</value>
-    public IReadOnlyList<ServiceView> Services => _services ??= JoinServices();
+    public IReadOnlyList<ServiceView> Services => _services ??= JoinServices(group => group.IsWanted);
+
+    /// <value>Those that an unmanaged group directs. An edit reaches them at once, unlike the group's resources.</value>
+    internal IReadOnlyList<ServiceView> UnmanagedServices =>
+        field ??= JoinServices(group => group.Enabled is { Unmanaged: true, Disabled: false });
 
     /// <value>What the nodes see when they test the VIPs and services as clients.</value>
     public ServedView Served => _served ??= new(this);
@@ -277,11 +281,11 @@ public sealed class ClusterView
         return unheld.Except(owner.Addresses.Select(known => known.Address), StringComparer.Ordinal);
     }
 
-    private List<ServiceView> JoinServices()
+    private List<ServiceView> JoinServices(Func<GroupView, bool> counts)
     {
         var tables = new Dictionary<string, (ILookup<string?, ServiceReport> Rows, ILookup<string, CheckReport> Checks)>(
             StringComparer.Ordinal);
-        var directing = Groups.Where(group => group.IsWanted && group.Enabled.Resources.Any(resource => resource is DirectorResource))
+        var directing = Groups.Where(counts).Where(group => group.Enabled.Resources.Any(resource => resource is DirectorResource))
             .SelectMany(group => IpvsCompiler.ServicesOf(Status.Topology, group.Enabled).Select(s => (s.Name, Group: group.Name)))
             .ToLookup(held => held.Name, held => held.Group, StringComparer.Ordinal);
         return [.. Status.Topology.VirtualServices.Where(service => directing.Contains(service.Name)).Select(Join)];

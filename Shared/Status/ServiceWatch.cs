@@ -61,13 +61,16 @@ public sealed class ServiceWatch
 
     private ServedParts Kept => field ??= ServedParts.Of(_before, _plan);
 
+    private AddedResources Added => field ??= new(_before, Kept);
+
     /// <summary>The problems that have appeared since the change, causes first.</summary>
     public IEnumerable<string> Reasons(ClusterView now)
     {
         now = now.WithoutWatch;
         var problems = now.Problems.Where(problem => problem.Severity > ProblemSeverity.Info && !_known.Contains(KeyOf(problem)));
         string[] lost = _watch?.Missing is { IsLost: true } missing ? [Sentence.Text(missing.Text)] : [];
-        return [.. problems.Take(MostReasons).Select(problem => problem.Message), .. lost, .. Warnings];
+        var unreported = Kept.DeadAndUnmanagedIn(now).Take(MostReasons).Select(dead => Sentence.Text(dead.Message));
+        return [.. problems.Take(MostReasons).Select(problem => problem.Message), .. unreported, .. lost, .. Warnings];
     }
 
     /// <summary>Null: look again.</summary>
@@ -127,6 +130,8 @@ public sealed class ServiceWatch
         var judge = new Harm(baseline, ScopeOf(now, age), now);
         _findings = judge.Findings();
         var losses = _findings.FindAll(finding => finding.Loss == Loss.Service);
+        if (!IsRepair && now.Status.Cluster.Revision <= _revision) // a later revision may have added them
+            losses.AddRange(Added.Findings(now));
         var hasCrashed = _edited.HasNewFailure(now, Kept);
         if (_watch.WellSince is not null && (hasCrashed || losses.Exists(loss => loss.FollowsFailure)))
             _relapses++;

@@ -41,7 +41,8 @@ internal sealed class GroupFailures(
 
     private void Apply(LocalGroup group, Group declared, GroupFailure failure)
     {
-        var action = declared.Resources.FirstOrDefault(r => r.Name == failure.Resource)?.OnFail ?? FailureAction.Restart;
+        var failed = declared.Resources.FirstOrDefault(r => r.Name == failure.Resource);
+        var action = failed?.OnFail ?? FailureAction.Restart;
         var (record, unmanaged) = (group.Failures, groups.IsUnmanaged(group));
         var failures = failure.NeedsAnotherNode && !unmanaged ? Math.Max(1, record.Threshold - record.Count) : 1;
         Count(group, failure.Resource, failure.Error, action == FailureAction.Ignore ? 0 : failures);
@@ -68,6 +69,7 @@ internal sealed class GroupFailures(
                 break;
             case FailureAction.Standby when !self.StandbyRequested:
                 self.StandbyRequested = true;
+                self.StandbyCause = failed;
                 step.Emit(EventKind.StandbySet, EventSeverity.Warning, ("by", failure.Resource));
                 break;
         }
@@ -114,6 +116,17 @@ internal sealed class GroupFailures(
         else if (group.State == GroupState.Blocked)
             control.Unblock(group, StopReason.Cleanup);
         step.Changed = true;
+    }
+
+    /// <summary>A revision that alters or removes the failed resource, as an undo does, ends the standby that its failure set.</summary>
+    public void EndCorrectedStandby()
+    {
+        var declared = cluster.Topology.Groups.SelectMany(group => group.Resources);
+        if (self.StandbyCause is not { } cause || declared.Any(resource => RevisionHistory.SameDeclarations([resource], [cause])))
+            return;
+        self.StandbyRequested = false;
+        self.StandbyCause = null;
+        step.Emit(EventKind.StandbyCleared, EventSeverity.Info, ("by", cause.Name));
     }
 
     public void ClearExpired()

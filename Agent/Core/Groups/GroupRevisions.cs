@@ -17,6 +17,7 @@ internal sealed class GroupRevisions(
     public void Apply()
     {
         groups.InvalidateConflicts();
+        failures.EndCorrectedStandby();
         foreach (var declared in cluster.Topology.Groups)
         {
             var group = groups.Get(declared.Name);

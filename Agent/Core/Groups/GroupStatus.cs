@@ -42,8 +42,14 @@ internal static class GroupStatus
         };
     }
 
-    public static IEnumerable<string> Warnings(LocalGroups groups) => groups.All.Where(g => g.DeferredEdit is not null).Select(group =>
-        NodeWarning.Of(NodeWarning.EditDeferred, $"{group.Name} keeps its previous resources until the cluster manages it again."));
+    public static IEnumerable<string> Warnings(LocalGroups groups) => groups.All.Select(group => group switch
+    {
+        { IsLive: true, Declared.Disabled: true } when groups.IsUnmanaged(group) =>
+            NodeWarning.Of(NodeWarning.EditDeferred, $"{group.Name} was told to stop, but runs until the cluster manages it again."),
+        { DeferredEdit: not null } =>
+            NodeWarning.Of(NodeWarning.EditDeferred, $"{group.Name} keeps its previous resources until the cluster manages it again."),
+        _ => null,
+    }).OfType<string>();
 
     /// <summary>During a <see cref="VipEdit"/>, the group's own order is not the declared one.</summary>
     private static GroupReport WithGaps(GroupReport report, LocalGroup group, IReadOnlyList<Resource> declared)

@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Topology;
+
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>This incarnation, and what its heartbeats report about the node itself.</summary>
@@ -11,6 +13,9 @@ internal sealed class LocalNode(NodeStart start, Instant started)
 
     /// <summary>Set by an operator, by <c>onFail: standby</c> or by a shutdown. The topology has a flag of its own.</summary>
     public bool StandbyRequested { get; set; } = start.Standby;
+
+    /// <summary>The resource whose <c>onFail</c> is the only reason for the standby, as it was declared when it failed.</summary>
+    public Resource? StandbyCause { get; set; }
 
     /// <summary>See <see cref="Dismissal"/>.</summary>
     public bool Dismissed { get; set; }

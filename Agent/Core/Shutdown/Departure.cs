@@ -37,6 +37,7 @@ internal sealed class Departure(
         if (Begun)
             return;
         self.StandbyRequested = true;
+        self.StandbyCause = null;
         step.Changed = true;
         _waitsUntil = step.Now + Timeout;
         var resources = cluster.Topology.Groups.SelectMany(group => group.Resources)

@@ -8,7 +8,8 @@ internal static class ChangeGuards
 {
     /// <summary>Null: it can.</summary>
     public static PortalError? Refusal(ClusterTopology before, ClusterTopology after, ClusterStatus status) =>
-        LosesQuorum(before, after, status) ?? OlderAgents.Refusal(before, after, status) ?? ObservingOwners.Refusal(before, after, status);
+        LosesQuorum(before, after, status) ?? OlderAgents.Refusal(before, after, status) ?? ObservingOwners.Refusal(before, after, status)
+        ?? WaitingGroups.Refusal(after, status);
 
     /// <summary>
     /// A removed node leaves at once, and those that stay need a quorum of the previous voters to agree on the change. A cluster without

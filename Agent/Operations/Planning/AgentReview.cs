@@ -16,10 +16,10 @@ internal sealed class AgentReview(INodeChannel channel)
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
 
-    /// <param name="before">What the nodes run.</param>
-    public async Task<DraftReview> ReviewAsync(ClusterTopology before, ClusterTopology topology, CancellationToken cancellationToken)
+    public async Task<DraftReview> ReviewAsync(Situation situation, ClusterTopology topology, CancellationToken cancellationToken)
     {
-        var needs = new DraftNeeds(before, topology);
+        var before = situation.Due;
+        var needs = new DraftNeeds(before, topology, situation.HeldAddresses);
         var checking = Task.WhenAll(topology.Nodes.Select(node => (node.Name, Check: needs.Of(node.Name))).Where(n => n.Check is not null)
             .Select(node => AskAsync(node.Name, node.Check!, cancellationToken)));
         // The editor's document has its secrets hidden, so both sides are compared without them.

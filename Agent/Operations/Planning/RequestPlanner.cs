@@ -14,7 +14,7 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
 {
     /// <summary>What the nodes find when they try a draft.</summary>
     public async Task<DraftReview> ReviewAsync(ClusterTopology draft, CancellationToken cancellationToken) =>
-        await new AgentReview(cluster.Nodes).ReviewAsync((await cluster.ReadAsync(cancellationToken)).Due, draft, cancellationToken);
+        await new AgentReview(cluster.Nodes).ReviewAsync(await cluster.ReadAsync(cancellationToken), draft, cancellationToken);
 
     /// <param name="validated">The draft's warnings and differences.</param>
     /// <param name="askNodes">Whether nodes may check the draft, and run agents for their metadata: only for an admin.</param>

@@ -29,6 +29,8 @@ internal sealed class Situation(
     /// <value>What the nodes will run if nothing more is released to them.</value>
     public ClusterTopology Due => field ??= Mixed(report => HasRefused(report.Node) ? report.RevisionNumber : dueOn(report.Node));
 
+    public IEnumerable<string> HeldAddresses => _view.WithoutWatch.Reports.SelectMany(report => report.HeldAddresses());
+
     /// <value>A command that is sent now could overtake a revision, and would then act under another topology than its plan.</value>
     public bool IsDelivering => _view.Reports.Any(report => report.RevisionNumber < dueOn(report.Node) && !HasRefused(report.Node));
 

@@ -53,6 +53,7 @@ internal sealed record StagedBaseline : HarmBaseline
         var running = delta.After.Groups.Where(g => g is { Disabled: false, Unmanaged: not true, Resources.Count: > 0 })
             .Where(g => g.OnEveryMember || !after.Nodes.Any(n => n.Maintenance && n.Name == view.OwnerOf(g.Name))) // its edit waits
             .Where(g => delta.Predecessors(g).ToList() is var old && (old.Exists(ran.Contains) || !old.Exists(down.Contains))).ToList();
+        var unmanaged = delta.After.Groups.Where(g => g is { Disabled: false, Unmanaged: true } && ran.Contains(g.Name));
         var dead = view.Problems.Where(p => p.Code == ProblemCode.ServiceDead).Select(p => p.Subject).ToHashSet(StringComparer.Ordinal);
         return new()
         {
@@ -66,8 +67,9 @@ internal sealed record StagedBaseline : HarmBaseline
             Quorate = [.. nodes.Where(r => r.Membership.Quorate).Select(r => r.Node)],
             Running = running.ConvertAll(g => g.Name),
             Ran = [.. running.SelectMany(delta.Predecessors).Where(ran.Contains).Distinct(StringComparer.Ordinal)],
-            Served = [.. running.SelectMany(g => IpvsCompiler.ServicesOf(after, g)).Where(s => ServerHealth.Candidates(s).Any())
-                .Select(s => s.Name).Where(name => !dead.Contains(name)).Distinct(StringComparer.Ordinal)],
+            Served = [.. running.Concat(unmanaged).SelectMany(g => IpvsCompiler.ServicesOf(after, g))
+                .Where(s => ServerHealth.Candidates(s).Any() && !dead.Contains(s.Name))
+                .Select(s => s.Name).Distinct(StringComparer.Ordinal)],
             Known =
             [
                 .. view.Problems.Where(IsHarm).Select(p => ClusterProblem.KeyOf(p.Code, p.Subject, p.Item)),

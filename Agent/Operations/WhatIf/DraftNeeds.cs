@@ -15,11 +15,12 @@ internal sealed class DraftNeeds
     private readonly ClusterTopology _draft;
     private readonly HashSet<IPAddress> _addresses;
 
-    public DraftNeeds(ClusterTopology before, ClusterTopology draft)
+    /// <param name="held">The VIPs that a member answers for. One whose stop or removal still waits is not new.</param>
+    public DraftNeeds(ClusterTopology before, ClusterTopology draft, IEnumerable<string>? held = null)
     {
         (_before, _draft) = (EnabledResources.Of(Secrets.Hide(before, draft)), EnabledResources.Of(Secrets.Hide(draft, before)));
         _addresses = [.. _before.Groups.Where(group => !group.Disabled).SelectMany(group => group.Resources.OfType<IpResource>())
-            .Select(vip => IPAddress.Parse(vip.Address))];
+            .Select(vip => vip.Address).Concat(held ?? []).Select(IPAddress.Parse)];
     }
 
     /// <summary>Null: nothing.</summary>

@@ -18,7 +18,7 @@ internal sealed record ServiceVerdict(ServiceResult? Result, IReadOnlyList<strin
 /// <summary>Waits until the nodes show whether service has survived a change.</summary>
 internal static class Confirmation
 {
-    public const string Loss = "A service has stopped or fails its test, which the plan did not announce.";
+    public const string Loss = "A service has stopped, does not start or fails its test, which the plan did not announce.";
 
     /// <exception cref="CliException">The change has done harm, or the user's time is over.</exception>
     public static async Task<ServiceVerdict> AwaitAsync(Func<Task<ServiceVerdict>> judge, CommandWait wait)

@@ -35,6 +35,8 @@ public sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView view)
         {
             found.AddRange(view.Problems.Where(HarmBaseline.IsHarm).Where(Counts).Select(OfProblem));
             found.AddRange(before.Kept.DownIn(view).Select(OfLostGroup));
+            found.AddRange(before.Kept.DeadAndUnmanagedIn(view).Where(dead => !_known.Contains(dead.Key))
+                .Select(dead => new HarmFinding(FindingKind.Suspect, dead.Message, Loss.Service)));
         }
 
         found.AddRange(_updated.SelectMany(new NodeHarm(before, scope, view).Findings));

@@ -18,7 +18,8 @@ internal sealed class OtherCauses(ClusterView before, TopologyPlan plan, Cluster
         var touched = ties.Around(before.Groups.Select(group => group.Name).Where(IsTouched), _ => true);
         var stranded = ties.Around(before.Groups.Where(IsStranded).Select(group => group.Name), _ => true);
         var groups = before.Groups.Where(group => stranded.Contains(group.Name) || (isFollowed && !touched.Contains(group.Name)));
-        var services = before.Services.Select(service => service.Declared).Where(service => IsExplained(service, stranded, touched));
+        var services = before.Services.Concat(before.UnmanagedServices).Select(service => service.Declared)
+            .Where(service => IsExplained(service, stranded, touched));
         return
         [
             .. groups.SelectMany(group => ServedParts.PartsOf(group.Enabled.Resources), (group, part) => Stop(part, group.Name)),

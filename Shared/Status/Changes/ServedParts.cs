@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status.Changes;
@@ -14,7 +15,8 @@ internal sealed class ServedParts
     {
         var kept = new ServedParts();
         kept._parts.UnionWith(before.Groups.SelectMany(Running));
-        kept._parts.UnionWith(before.Services.Where(s => s.Director is not null).Select(s => (ImpactKind.Service, s.Declared.Name)));
+        var served = before.Services.Concat(before.UnmanagedServices.Where(s => s.Outage(before.Status.Cluster.Revision) is null));
+        kept._parts.UnionWith(served.Where(s => s.Director is not null).Select(s => (ImpactKind.Service, s.Declared.Name)));
         kept._parts.ExceptWith(plan.Impacts.Where(impact => impact.Effect == ImpactEffect.Stop).Select(i => (i.Kind, i.Subject)));
         return kept;
     }
@@ -22,6 +24,11 @@ internal sealed class ServedParts
     /// <summary>The groups in which one of the parts does not run.</summary>
     public List<GroupView> DownIn(ClusterView view) =>
         [.. view.Groups.Where(group => group.IsWanted && PartsOf(group.Enabled.Resources).Except(Running(group)).Any(_parts.Contains))];
+
+    /// <summary>The outages that are no problems of the status, because somebody may work on an unmanaged group by hand.</summary>
+    public IEnumerable<Finding> DeadAndUnmanagedIn(ClusterView view) =>
+        view.UnmanagedServices.Where(service => _parts.Contains((ImpactKind.Service, service.Declared.Name)))
+            .Select(service => ServiceRules.Dead(view, service)).OfType<Finding>().Where(dead => dead.Severity == ProblemSeverity.Critical);
 
     public bool HasPartOf(GroupView group) => PartsOf(group.Enabled.Resources).Any(_parts.Contains);
 

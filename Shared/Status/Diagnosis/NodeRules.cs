@@ -146,7 +146,8 @@ internal static class NodeRules
 
         if (membership?.Maintenance ?? excluded.Contains((node, "maintenance")))
         {
-            yield return new(ProblemCode.NodeMaintenance, excluded.Contains((node, "maintenance")) ? Warning : Info,
+            var delaysStop = view.Groups.Any(group => group.Enabled.Disabled && group.Owners.Contains(node, StringComparer.Ordinal));
+            yield return new(ProblemCode.NodeMaintenance, delaysStop || excluded.Contains((node, "maintenance")) ? Warning : Info,
                 SubjectKind.Node, node, $"{node} is in maintenance, so nothing fails over to or from it.",
                 ProblemRemedies.EndMaintenance(node))
             { Action = new(OperationKind.EndMaintenance, Node: node) };

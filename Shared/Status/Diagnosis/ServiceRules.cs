@@ -73,7 +73,8 @@ internal static class ServiceRules
             ProblemRemedies.AwaitCheck)
         { Nodes = [director.Node], Suspects = director.Peers.Where(peer => !peer.Up).SelectMany(peer => Absence(peer.Node)) });
 
-    private static Finding? Dead(ClusterView view, ServiceView service)
+    /// <summary>Null: a real server takes its new connections, or no reporting node gets them.</summary>
+    public static Finding? Dead(ClusterView view, ServiceView service)
     {
         if (service.Outage(view.Status.Cluster.Revision) is not { } reason)
             return null;

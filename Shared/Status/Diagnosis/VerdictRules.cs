@@ -280,7 +280,7 @@ internal static class VerdictRules
 
     private static (string Word, (string Name, string Value)[] Data) Healthy(ClusterView view)
     {
-        var addresses = view.Groups.Where(group => group.IsWanted).SelectMany(group => group.Addresses).ToList();
+        var addresses = view.Groups.SelectMany(group => group.Addresses.Where(vip => group.IsWanted || view.HoldersOf(vip).Any())).ToList();
         if (view.PendingAddresses.Count > 0)
             addresses = [.. view.Reports.SelectMany(report => report.HeldAddresses())];
         return addresses.Count == 0

@@ -34,6 +34,25 @@ public sealed class ChangeProblemTests
     }
 
     [Fact]
+    public void A_stop_that_waits_for_a_maintenance_is_not_healthy()
+    {
+        var view = After($"{Web}; start; revise: host1 is in maintenance; revise: web is disabled; after 5 s");
+
+        Assert.Equal(["host1"], view.HoldersOf("192.0.2.1"));
+        Assert.Equal((VerdictWord.Degraded, ProblemCode.NodeMaintenance), (view.Verdict.Word, view.Verdict.Data["reason"]));
+        Assert.EndsWith("web was told to stop, but runs until the cluster manages it again.",
+            view.Problems.Single(p => p.Code == NodeWarning.EditDeferred).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_verdict_names_the_vip_of_an_unmanaged_group()
+    {
+        var verdict = After($"{Web}; start; revise: web is unmanaged; after 5 s").Verdict;
+
+        Assert.Equal((VerdictWord.Healthy, "192.0.2.1", "host1"), (verdict.Word, verdict.Data["address"], verdict.Data["node"]));
+    }
+
+    [Fact]
     public void A_retry_keeps_the_failure_of_the_node_that_tries()
     {
         var view = After($"{Web}; web runs only on host1, host2; start; app cannot start on host2; a start of app takes 4 s; "

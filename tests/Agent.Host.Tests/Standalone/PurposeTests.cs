@@ -36,7 +36,7 @@ public sealed class PurposeTests : IDisposable
     }
 
     [RootFact]
-    public void What_cannot_start_is_refused_or_fails_and_a_trial_takes_it_back()
+    public void What_cannot_start_is_refused_or_taken_back()
     {
         Pair.Form();
         Assert.Contains("VIP 10.88.0.51 cannot start", Pair.Command(1, "add vip 10.88.0.51 --interface eht0 --trial", exitCode: 7));
@@ -47,11 +47,25 @@ public sealed class PurposeTests : IDisposable
         Assert.Matches("(?s)CRLF.*--allow stop.*VIP 10.88.0.50 stops", Pair.Command(1, check, exitCode: 7));
         Assert.Contains("CRLF", $"{ProgramRun.Run(new ProgramCall(script), Wait.Patience).Failure}");
 
-        var output = Pair.Command(1, $"edit --trial --add '/groups/vip/resources={Program("false", "true")}'", exitCode: 1);
+        var output = Pair.Command(1, $"edit --add '/groups/vip/resources={Program("false", "true")}'", exitCode: 1);
 
-        Assert.Matches("(?s)has rolled the change back.*vip failed to start on a", output);
+        Assert.Matches("(?s)has rolled the change back.*vip runs on a without app, which does not start", output);
         Assert.DoesNotContain("name: app", Pair.Command(2, "export"));
         Assert.Equal(1, Pair.Session(requests: 1));
+    }
+
+    [RootFact]
+    public void A_stop_that_waits_for_a_maintenance_is_shown_and_start_takes_it_back()
+    {
+        Pair.Form();
+        Pair.Command(1, "maintenance a");
+        Assert.Contains("a is in maintenance, so vip still runs there", Pair.Command(1, "stop vip", exitCode: 1));
+        Assert.Matches("(?s)Degraded.*vip was told to stop", Pair.Command(2, "status"));
+        var renaming = Pair.Command(1, "edit --set /groups/vip/name=web --set /groups/web/disabled=false", exitCode: 7);
+        Assert.Contains("An edit or stop of vip still waits on a", renaming);
+
+        Assert.DoesNotContain("another host", Pair.Command(2, "start vip"));
+        Assert.True(Pair.Holds(1));
     }
 
     [RootFact]

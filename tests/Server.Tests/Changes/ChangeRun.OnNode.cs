@@ -34,7 +34,10 @@ internal sealed partial class ChangeRun
             .Concat(outlook.Caveats).Append(refusal?.Code));
     }
 
-    /// <summary>A node would roll the change back exactly if a client stays without a service whose stop was not announced.</summary>
+    /// <summary>
+    /// A node would roll the change back exactly if a client stays without a service whose stop was not announced, or if a resource that
+    /// it adds to a serving group does not start.
+    /// </summary>
     private void Apply(ClusterTopology draft)
     {
         var changes = TopologyDiff.Compute(_portal.Topology, draft);
@@ -45,11 +48,14 @@ internal sealed partial class ChangeRun
             return;
         }
 
+        var before = _portal.Topology;
+
         // The undo is left out, so that the clients show whether it was needed.
         var result = SimulatedMember.RollOut(_cluster, _portal, draft, plan, until: progress => !progress.IsUndecided);
         Settle();
         var lost = _clients.Where(client => client.Node is null
             && !_planned.Impacts.Any(impact => impact.Effect == ImpactEffect.Stop && client.IsSubjectOf(impact))).ToList();
+        lost.AddRange(Unstarted(before));
         _story.Add($"  {result.Phase}");
         var keepsDying = _clients.Exists(client => client.Gaps > 1);
         var isRight = result.Phase switch
@@ -60,5 +66,17 @@ internal sealed partial class ChangeRun
         };
         if (!isRight || result.MissesMember)
             throw new InvariantException($"the result is {result.Phase}, and these are not served: {string.Join(", ", lost)}");
+    }
+
+    /// <summary>The new resources that do not run although their group does, and although nothing defers its edit.</summary>
+    private IEnumerable<Client> Unstarted(ClusterTopology before)
+    {
+        var topology = _portal.Topology;
+        var serving = _clients.Where(client => client.Node is not null && !topology.Nodes.Any(n => n.Name == client.Node && n.Maintenance))
+            .Select(client => client.Group)
+            .Except(topology.Groups.Where(g => g.Unmanaged == true).Select(g => g.Name), StringComparer.Ordinal);
+        return ClientsOf(topology).ExceptBy(ClientsOf(before).Select(old => old.Key), one => one.Key, StringComparer.Ordinal)
+            .Where(client => client is { Node: null, Kind: not ImpactKind.Service })
+            .Where(client => serving.Contains(client.Group, StringComparer.Ordinal));
     }
 }

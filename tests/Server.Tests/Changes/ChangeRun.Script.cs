@@ -90,7 +90,9 @@ internal sealed partial class ChangeRun
             return false;
         var before = _portal.Topology;
         var (plan, _) = Begin(what, draft, action: null);
-        if (new Consent { NamedStop = named }.Refusal(_portal.Plan(draft, action: null)) is not null)
+        var refusal = ChangeGuards.Refusal(before, draft, _portal.Status())
+            ?? new Consent { NamedStop = named }.Refusal(_portal.Plan(draft, action: null));
+        if (refusal is not null)
         {
             _story.Add("  refused");
             return false;

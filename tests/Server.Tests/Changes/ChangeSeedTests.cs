@@ -89,6 +89,13 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     [InlineData(1025)] // a resource is inserted while its owner is in maintenance
     [InlineData(1104)] // an appended program dies before each monitor
     [InlineData(1607)] // a rollback after a revision that changed nothing
+    [InlineData(303)] // a group is renamed while its stop waits for a maintenance
+    [InlineData(1655)] // the same while a broken edit waits
+    [InlineData(495)] // dead real servers in an unmanaged group
+    [InlineData(1267)]
+    [InlineData(884)] // an appended program hangs, and a later undo restarts its group
+    [InlineData(1517)]
+    [InlineData(1688)] // an edited program dies, and its onFail sets the last node to standby
     public void A_script_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.FailureOfScript(seed, log: null, _exemptions));
 
     [Theory]
