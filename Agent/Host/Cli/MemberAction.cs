@@ -44,7 +44,7 @@ internal sealed class MemberAction(ParseResult parsed, TimeProvider time)
 
         var request = ActionInput.Of(isForNode ? given with { Node = given.Node ?? self } : given, before.Topology).Request;
         var planned = new ActionPlanner(request, before) { LocalNode = self }.Plan();
-        if (planned.Error is { } error && (error.Code == Codes.Invalid || !AgentDecides(request, self)))
+        if (planned.Error is { } error && !AgentDecides(request, self, error))
             throw Refusals.Of(error);
         var remarks = held is null ? [] : ReviewCommit(held, planned.Value!);
         var plan = OperationRequest.HasPlan(request.Kind) ? await PredictAsync(request, before) : ShownPlan.Unknown;
@@ -65,9 +65,13 @@ internal sealed class MemberAction(ParseResult parsed, TimeProvider time)
         });
     }
 
-    /// <summary>The agent knows more than the planner: of --force, and of whom it hears.</summary>
-    private static bool AgentDecides(OperationRequest request, string self) =>
-        request.Kind == OperationKind.ConfirmFenced || (request.Kind == OperationKind.Online && request.Node == self);
+    /// <summary>The agent knows more than the planner: of --force, and of a coordinator that does not answer.</summary>
+    private static bool AgentDecides(OperationRequest request, string self, PortalError refusal) => request.Kind switch
+    {
+        OperationKind.ConfirmFenced => refusal.Code == Codes.Unreachable,
+        OperationKind.Online => request.Node == self && refusal.Code != Codes.Invalid,
+        _ => false,
+    };
 
     /// <summary>As in the JSON of 0.7.0, a move and a cleanup name only their group.</summary>
     private static string SubjectOf(OperationRequest request, ActionPlan? plan) =>

@@ -64,6 +64,8 @@ internal sealed class NodeChanges(ParseResult parsed, TimeProvider time) : IChan
     public async Task<PlannedChange> PlanRollbackAsync(long? revision)
     {
         var held = JoinSecret.OfMember(_state);
+        if (revision is null && held.Revision.Number == 1)
+            throw new CliException(ExitCode.NotFound, RevisionVerbs.NoEarlierRevision);
         var history = new MemberHistory(_state, held, Members);
         var harmless = revision is null ? LastHarmless(history) : null;
         var number = revision ?? harmless!.Number;

@@ -2,7 +2,9 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Daemon.Changes;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
@@ -22,9 +24,9 @@ internal sealed class NodeDrill(string state, ControlRequest drill, NodeReport b
         var state = parsed.GetRequiredValue(Flags.StateDirectory);
         var before = ReportOf(state);
         var request = RequestOf(parsed, before.Node);
-        var nodes = before.Peers.Select(peer => peer.Node).Append(before.Node);
-        if (request.Peers.Except(nodes, StringComparer.Ordinal).FirstOrDefault() is { } stranger)
-            throw new CliException(ExitCode.Invalid, $"There is no node {stranger} in revision {before.RevisionNumber}.");
+        var topology = StoredRevisions.Newest(StateDirectory.Open(state));
+        if (FaultNames.UnknownNode(topology, request.Peers.Select(peer => ("", peer))) is { } unknown)
+            throw Refusals.Of(unknown);
         ControlClient.Ask(state, request);
         var started = new NodeDrill(state, request, before, time);
         return new NodeOperation(OperationKind.Drill, before.Node, time)
@@ -43,7 +45,7 @@ internal sealed class NodeDrill(string state, ControlRequest drill, NodeReport b
         var hasOnlyArguments = cuts.Count == 0 && !parsed.Has(DrillVerb.Seconds);
         if (hasOnlyArguments && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds))
             return new(OperationKind.Drill) { Seconds = seconds, Peers = parsed.GetValue(DrillVerb.Nodes) ?? [] };
-        if (first is not null || cuts.Count == 0 || !cuts.TrueForAll(cut => cut.BothWays && (cut.From == self || cut.To == self)))
+        if (first is not null || !cuts.TrueForAll(cut => cut.BothWays && (cut.From == self || cut.To == self)))
         {
             throw new CliException(ExitCode.Usage,
                 "A node cuts only its own links, in both directions: \"drill SECONDS NODE...\". Presets and other cuts need a portal.");

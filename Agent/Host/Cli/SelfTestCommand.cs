@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -20,10 +21,7 @@ internal static class SelfTestCommand
             throw new AgentException($"There is no revision in {directory}. Enrol first, or give the state directory with --state-dir.", ExitCodes.NotEnrolled);
         var services = new DeclaredServices(topology);
         if (name is not null && services.Find(name) is null)
-        {
-            var known = string.Join(", ", services.All.Select(s => s.Service.Name));
-            throw new AgentException($"Revision {revision.Number} has no virtual service {name}. It has: {known}.", ExitCodes.ConfigErrors);
-        }
+            throw Refusals.Of(ActionPlanner.UnknownService(topology, name));
 
         using var kernel = new LinuxKernel();
         if (state.ReadIdentity() is { } identity && !topology.MayDirect(identity.Node))

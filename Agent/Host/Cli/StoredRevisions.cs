@@ -14,9 +14,11 @@ namespace ClusterPortal.Agent.Host.Cli;
 /// <summary>Reads the revisions on this node's disk, which needs no running agent.</summary>
 internal static class StoredRevisions
 {
+    public static ClusterTopology Newest(StateDirectory state) => CanonicalJson.ReadStored(Current(state).Document);
+
     /// <summary>The newest one, without its secrets.</summary>
     public static JsonObject Topology(StateDirectory state) =>
-        JsonNode.Parse(CanonicalJson.Write(Secrets.Hide(CanonicalJson.ReadStored(Current(state).Document))))!.AsObject();
+        JsonNode.Parse(CanonicalJson.Write(Secrets.Hide(Newest(state))))!.AsObject();
 
     /// <param name="number">Null: the newest.</param>
     public static (ClusterTopology Topology, ExportStamp Stamp) Export(StateDirectory state, long? number, bool isJson)

@@ -49,7 +49,10 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             + $"Before a reboot, use out-of-service.";
     }
 
-    private string ServiceNames => NameList.Of(status.Topology.VirtualServices.Select(service => service.Name));
+    public static PortalError UnknownService(ClusterTopology topology, string name) =>
+        Invalid("/service", "unknown-service", $"There is no virtual service \"{name}\". The cluster has: {ServicesIn(topology)}.").Error!;
+
+    private static string ServicesIn(ClusterTopology topology) => NameList.Of(topology.VirtualServices.Select(service => service.Name));
 
     public Answer<ActionPlan> Plan()
     {
@@ -105,9 +108,9 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private Answer<ActionPlan> ForService(Func<VirtualService, Answer<ActionPlan>> plan) =>
         request.Service is not { } name ? Missing("/service",
-            $"Specify a virtual service. The cluster has: {ServiceNames}.")
-        : status.Topology.VirtualServices.FirstOrDefault(s => s.Name == name) is not { } service ? Invalid("/service", "unknown-service",
-            $"There is no virtual service \"{name}\". The cluster has: {ServiceNames}.")
+            $"Specify a virtual service. The cluster has: {ServicesIn(status.Topology)}.")
+        : status.Topology.VirtualServices.FirstOrDefault(s => s.Name == name) is not { } service
+            ? new(null, UnknownService(status.Topology, name))
         : request.RealServer is { } server && service.RealServers.All(r => IpvsCompiler.ServerName(service, r) != server)
             ? Invalid("/realServer", "unknown-server",
                 $"\"{server}\" does not identify a real server of {name}. "
@@ -295,7 +298,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         // Also one without quorum: it may wait for this very word.
         var coordinators = status.Nodes.Where(n => n.Connected && n.Name != target && n.Report?.Membership.Coordinator == n.Name).Select(n => n.Name).ToList();
         if (status.Nodes.Any(n => n.Name == target && n.Connected))
-            return Answers.Not<ActionPlan>(Codes.Conflict, $"The agent of {target} is connected, so the node is not off.");
+            return Answers.Not<ActionPlan>(Codes.Conflict, $"{target} is not off: its agent answers. Power it off, then try again.");
         if (coordinators.Count == 0)
             return NoCoordinator();
         return Answers.Ok(ConfirmationPlanner.Follow(target, coordinators, status, NewestEvent()) with

@@ -53,7 +53,7 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
 
     private Command Change(Command command, Func<ParseResult, ChangeFlow, Task> run) => WithExitCode(command, async (parsed, backEnd) =>
     {
-        await run(parsed, new(parsed, backEnd.Changes, backEnd.Cancel));
+        await run(parsed, new(parsed, backEnd.Changes, backEnd.Reader, backEnd.Cancel));
         return (int)ExitCode.Ok;
     });
 

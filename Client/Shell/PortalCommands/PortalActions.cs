@@ -48,7 +48,7 @@ internal sealed class PortalActions(Session session) : IActionBackEnd
         var name = session.Args.GetValue(DrillVerb.PresetOrSeconds);
         var cuts = PreviewVerb.Cuts(session.Args);
         var seconds = session.Args.GetValue(DrillVerb.Seconds);
-        if (name is null == (cuts.Count == 0) || session.Args.GetValue(DrillVerb.Nodes) is [_, ..])
+        if (session.Args.GetValue(DrillVerb.Nodes) is [_, ..])
             throw new CliException(ExitCode.Usage, "Name either a preset from \"clusterportal get drills\" or links with --cut.");
         var cluster = await session.ClusterAsync();
         var plan = name is null ? new DrillPlan("custom", [new DrillStep("cut", cuts, DrillVerb.UsualSeconds)])

@@ -158,7 +158,7 @@ internal sealed class PortalChanges(Session session) : IChangeBackEnd
         var query = PortalRequest.Query(("before", $"{current.Json["revision"]}"), ("limit", harmful.Count + 1));
         var earlier = (await session.Portal.GetAsync($"{path}/revisions{query}")).AsArray().ToList();
         var target = earlier.Find(one => !harmful.Contains((long?)one?["number"] ?? 0));
-        var number = (long?)target?["number"] ?? throw new CliException(ExitCode.NotFound, "The cluster has no earlier revision.");
+        var number = (long?)target?["number"] ?? throw new CliException(ExitCode.NotFound, RevisionVerbs.NoEarlierRevision);
         return (number, target != earlier[0]);
     }
 

@@ -32,8 +32,11 @@ internal sealed class ActionFlow(ParseResult args, CancellationToken cancel)
         await new OperationFollower(args, started, cancel).FollowAsync();
     }
 
-    public async Task DrillAsync(IActionBackEnd backEnd) =>
+    public async Task DrillAsync(IActionBackEnd backEnd)
+    {
+        DrillVerb.Check(args);
         await new OperationFollower(args, await backEnd.StartDrillAsync(), cancel).FollowAsync();
+    }
 
     /// <summary>It is its own consent. During a question, a rollout would go on to the owners.</summary>
     public async Task CancelAsync(PlannedRequest<FollowedOperation> cancellation)

@@ -11,7 +11,7 @@ using ClusterPortal.Shared.Status.Changes;
 namespace ClusterPortal.Client.Shell.Verbs;
 
 /// <summary>One change of the topology, through a portal or on a node: its plan, the user's consent, its result and the wait.</summary>
-internal sealed class ChangeFlow(ParseResult args, IChangeBackEnd backEnd, CancellationToken cancel) : IEditTarget
+internal sealed class ChangeFlow(ParseResult args, IChangeBackEnd backEnd, IClusterReader reader, CancellationToken cancel) : IEditTarget
 {
     private readonly PlanDialog _dialog = new(args, cancel);
 
@@ -49,7 +49,8 @@ internal sealed class ChangeFlow(ParseResult args, IChangeBackEnd backEnd, Cance
 
     public async Task RollbackAsync()
     {
-        var change = await backEnd.PlanRollbackAsync(args.GetValue(ChangeVerbs.RollbackRevision));
+        var number = args.GetValue(ChangeVerbs.RollbackRevision);
+        var change = await RevisionVerbs.ReadAsync(number, reader, () => backEnd.PlanRollbackAsync(number));
         if (ChangeVerbs.IsDryRun(args))
             Show(change, $"matches revision {change.Restores}");
         else

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Shell.Verbs;
@@ -29,4 +30,16 @@ internal static class DrillVerb
         {
             PresetOrSeconds, Nodes, PreviewVerb.CutOption, PreviewVerb.OneWayOption, Seconds, Flags.Reason, Flags.NoWait, Flags.Timeout,
         };
+
+    /// <summary>Returns unless the arguments are wrong for both back ends.</summary>
+    public static void Check(ParseResult args)
+    {
+        var cuts = PreviewVerb.Cuts(args);
+        var hasArgument = args.GetValue(PresetOrSeconds) is not null;
+        var hasCuts = cuts.Count > 0;
+        if (hasArgument == hasCuts)
+            throw new CliException(ExitCode.Usage, "Name either links with --cut, or a preset (on a node: the seconds and the nodes).");
+        if (cuts.Find(cut => cut.From == cut.To) is { } loop)
+            throw new CliException(ExitCode.Invalid, $"A link joins two nodes, but this one names {loop.From} twice.");
+    }
 }

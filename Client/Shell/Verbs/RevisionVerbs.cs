@@ -10,6 +10,8 @@ namespace ClusterPortal.Client.Shell.Verbs;
 /// <summary><c>get revisions</c> and <c>get diff</c>.</summary>
 internal static class RevisionVerbs
 {
+    public const string NoEarlierRevision = "The cluster has no earlier revision.";
+
     private static readonly Option<int?> Limit = GetVerb.Limit(1_000);
     private static readonly Argument<long> Revision = new("revision") { Description = "The revision's number." };
     private static readonly Listing WithAuthors = new("revision=number", "at", "by", "changes", "reason=why");

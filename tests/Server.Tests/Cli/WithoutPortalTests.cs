@@ -26,7 +26,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
         Assert.False(cluster.Job.Runs(B));
 
         await MoveToBAsync(cluster);
-        Assert.Equal(7, (await UntilAsync(cluster, C, "b is not off: c receives its heartbeats", "confirm-fenced", "b")).Code);
+        Assert.Equal(7, (await UntilAsync(cluster, C, "b is not off: its agent answers", "confirm-fenced", "b")).Code);
         cluster.KillAgent(B);
         output.WriteLine((await UntilAsync(cluster, C, "Command: clusterportal confirm-fenced b", "status")).Out);
         await ConfirmAsync(cluster);

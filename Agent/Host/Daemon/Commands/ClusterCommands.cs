@@ -85,7 +85,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
 
         var peers = NodeCommands.Hears(own, target) ? PeerReports.None : Survey();
         if (peers.Reports.Prepend(own).FirstOrDefault(report => NodeCommands.Hears(report, target)) is { } witness)
-            return new ControlResponse(false, Error: $"{target} is not off: {witness.Node} receives its heartbeats. Power it off, then try again.");
+            return new ControlResponse(false, Error: $"{NodeCommands.StillHeard(target, witness.Node)}");
         var result = own.Membership.Coordinator is { } coordinator && peers.Reports.Any(report => report.Node == coordinator)
             ? relay.Ask([coordinator], command).GetValueOrDefault(coordinator)?.Result
             : null;

@@ -62,6 +62,8 @@ internal sealed class NodeCommands(
         report?.Peers.Any(p =>
             p.Node == node && (p.Up || p.Paths.Any(path => path.State is PathState.Up or PathState.ReceiveOnly))) == true;
 
+    public static Sentence StillHeard(string? target, string witness) => $"{target} is not off: {witness} receives its heartbeats.";
+
     public static bool AwaitsRemoved(NodeReport? report, string? node) =>
         report?.Membership.Removed?.Contains(node, StringComparer.Ordinal) == true;
 
@@ -73,7 +75,7 @@ internal sealed class NodeCommands(
     {
         var target = command.Target ?? "";
         if (Hears(board.Latest, target))
-            return CommandResult.Refused($"{target} is not off: {Node} receives its heartbeats.");
+            return CommandResult.Refused(StillHeard(target, Node));
         if (AnsweredVip(target) is { } vip)
             return CommandResult.Refused($"{target} is not off: it answers for {vip}. Restore its heartbeats, or power it off.");
         return OnNode(command, new ConfirmedOff(target));
