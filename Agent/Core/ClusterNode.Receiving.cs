@@ -116,6 +116,7 @@ public sealed partial class ClusterNode
     private void NoticeLateness()
     {
         var late = _step.Now - NextDeadline;
+        _standstills.Notice(late);
         if (late < _cluster.HalfKeepalive)
             return;
         _counters.Count("late-steps");

@@ -91,10 +91,12 @@ public sealed partial class ClusterNode
             Attributes = _attributes.Entry,
             Moves = _coordinator.Moves.Entries,
             Fenced = _fencer.Reports(),
+            FenceOrders = _fencer.Orders,
             Watchdogs = _watchdogs.Entries(_views.Accepted.Members),
             Polls = _polls.Send(isKeepalive),
             Boot = _boot,
             LongestStop = _self.LongestStop,
+            Standstill = _standstills.Recent,
         };
     }
 

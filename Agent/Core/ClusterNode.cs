@@ -51,6 +51,7 @@ public sealed partial class ClusterNode
     private readonly Departure _departure;
     private readonly Withdrawal _withdrawal;
     private readonly HeartbeatWatch _watch;
+    private readonly Standstills _standstills;
     private readonly Polls _polls;
     private readonly PromptGrants _promptGrants;
     private readonly Counters _counters = new();
@@ -118,6 +119,7 @@ public sealed partial class ClusterNode
         _departure = new Departure(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control, _coordinator);
         _withdrawal = new Withdrawal(_step, _cluster, _peers, _quorum, _views, _groups.Table, _departure);
         _watch = new HeartbeatWatch(_step, _cluster, _peers);
+        _standstills = new Standstills(_step, _cluster);
         _polls = new Polls(_step, _cluster, _peers);
         _promptGrants = new PromptGrants(_step, _cluster, _peers, _quorum, _grants);
         (_stakeOf, _acceptedBy) = (StakeOf, _views.AcceptedBy);

@@ -24,8 +24,26 @@ public sealed record ClientConnection(IPEndPoint Vip, IPEndPoint Client, Connect
     /// <value>The bytes that the client has acknowledged. IPVS does not count them.</value>
     public ulong Delivered { get; init; }
 
+    public ServiceResponse Response { get; init; }
+
     /// <value>The real server that IPVS has chosen. Null: a socket of this host has the connection.</value>
     public IPEndPoint? RealServer { get; init; }
+}
+
+/// <summary>What the program behind an open connection does for its client.</summary>
+public enum ServiceResponse
+{
+    /// <summary>No program has accepted the connection, or it has ended.</summary>
+    None,
+
+    /// <summary>The client has asked for nothing that is still unanswered, or only a moment ago.</summary>
+    Idle,
+
+    /// <summary>The program has just sent data.</summary>
+    Answering,
+
+    /// <summary>The client has sent data or closed its end, and the program has not reacted.</summary>
+    Overdue,
 }
 
 public enum ConnectionProgress

@@ -24,7 +24,7 @@ static partial class Words
     /// <summary>Pauses and holds are told in whole seconds.</summary>
     internal static void AddSeconds(string kind, Dictionary<string, string> data)
     {
-        if (kind is not (EventKind.NetworkPaused or EventKind.GroupHeld))
+        if (kind is not (EventKind.NetworkPaused or EventKind.NodeStoodStill or EventKind.GroupHeld))
             return;
         var length = data.GetValueOrDefault("durationMs") ?? data.GetValueOrDefault("remainingMs");
         if (double.TryParse(length, CultureInfo.InvariantCulture, out var ms))

@@ -59,7 +59,7 @@ public sealed record Outage(DateTimeOffset StartedAt, long DurationMs, bool Ongo
     public PrecedingChange? Change { get; init; }
 }
 
-/// <param name="Code">A problem's code, or <c>failover</c>, <c>network-paused</c> or <c>probe</c>.</param>
+/// <param name="Code">A problem's code, or <c>failover</c>, <c>network-paused</c>, <c>node-stood-still</c> or <c>probe</c>.</param>
 /// <param name="Message">The cause, in English.</param>
 public sealed record OutageCause(string Code, string Message)
 {

@@ -125,6 +125,10 @@ public static class EventKind
     /// <manual section="membership" fields="durationMs, groups"/>
     public const string NetworkPaused = "network-paused";
 
+    /// <summary>The agent did not run for longer than warntime, as when a snapshot stuns its virtual machine.</summary>
+    /// <manual section="membership" fields="durationMs"/>
+    public const string NodeStoodStill = "node-stood-still";
+
     /// <summary>The coordinator waits for a lost node's lease to expire.</summary>
     /// <manual section="membership" fields="peer, group, remainingMs"/>
     public const string PromiseWaiting = "promise-waiting";

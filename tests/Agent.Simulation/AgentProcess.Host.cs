@@ -74,11 +74,13 @@ public sealed partial class AgentProcess : IEventSink
     {
         var topology = _machine.Topology;
         var groups = topology.Groups.Where(group => !group.Disabled && Planner.IsCandidate(topology, group, _machine.Name)).ToList();
-        var (before, now) = (HostConditions, Eligibility.Of(topology, [.. _needs.Look(groups, _machine.Now), .. LookAtDelivery(groups)]));
+        var before = HostConditions;
+        var now = Eligibility.Of(topology, [.. _needs.Look(groups, _machine.Now), .. LookAtDelivery(groups), .. LookAtLoad(groups)]);
         HostConditions = now;
         if (before.Count != now.Count || before.Except(now).Any())
             _machine.TellConditions(always: true);
-        if (_lookPending || (now.Count == 0 && _machine.Link == LinkState.Up && _machine.DeliveryFaults.Count == 0))
+        var hasFaults = _machine.Link != LinkState.Up || _machine.DeliveryFaults.Count > 0 || _cluster.Troubles.Overloads.Count > 0;
+        if (_lookPending || (now.Count == 0 && !hasFaults))
             return;
         _lookPending = true;
         _cluster.Scheduler.After(HostInterval, () => Guarded(() =>

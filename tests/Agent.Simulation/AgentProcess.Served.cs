@@ -34,7 +34,7 @@ public sealed partial class AgentProcess
 
     private ServedFacts Observe(string group, string owner, List<AgentProcess> peers)
     {
-        var isServed = !_cluster[owner].DropsClients;
+        var isServed = !_cluster[owner].DropsClients && !_cluster.Troubles.Overloads.GetValueOrDefault(group);
         var backingOff = peers.FindAll(peer => peer.Core.Yields.Any(one => one.Group == group && one.IsBackingOff(peer.Machine.Now)));
         var plans = peers.Append(this).SelectMany(agent => agent.Report().Placement).Where(plan => plan.Group == group);
         return new(group)

@@ -32,15 +32,24 @@ internal sealed class FenceDevices(AgentProcess process)
             process.Enqueue(new FenceFailed(node, FenceFailed.Dropped));
     }
 
+    private FenceFailed? Refusal(string node)
+    {
+        var troubles = process.Cluster.Troubles;
+        if (troubles.Distrusting.Contains(process.Machine.Name))
+            return new FenceFailed(node, Sentence.Verbatim("the device has lied before")) { DistrustsDevice = true };
+        var isSilent = troubles.Unfenceable.Contains(node) || troubles.WithoutDevices.Contains(process.Machine.Name);
+        return isSilent ? new FenceFailed(node, Sentence.Verbatim("the device does not answer")) : null;
+    }
+
     private void SwitchOff(string node)
     {
         var cluster = process.Cluster;
         cluster.Pause?.NoteHarm($"{process.Machine.Name} fences {node}");
         cluster.Scheduler.After(cluster.Troubles.Fencing, () =>
         {
-            if (cluster.Troubles.Unfenceable.Contains(node))
+            if (Refusal(node) is { } refusal)
             {
-                process.Guarded(() => process.Enqueue(new FenceFailed(node, Sentence.Verbatim("the device does not answer"))));
+                process.Guarded(() => process.Enqueue(refusal));
                 return;
             }
 

@@ -34,7 +34,7 @@ public sealed partial class Machine
         Kernel.Addresses.Clear();
         var unreported = Kernel.Records.Started.Where(group => !found.Running.Contains(group.Name)).SelectMany(group => group.Resources);
         Kernel.Abandoned.Clear();
-        Kernel.Abandoned.UnionWith(unreported.Where(left => left.OnEveryMember || !left.Exclusive).Select(left => left.Identity));
+        Kernel.Abandoned.UnionWith(unreported.Where(left => left.OnEveryMember).Select(left => left.Identity));
         cluster.Trace.Add(6, index, (long)start.Incarnation);
         cluster.Trace.Write(name, $"agent starts, {(object?)_disk ?? "no state on disk"}");
         Agent = new AgentProcess(cluster, this, start);

@@ -12,6 +12,18 @@ public sealed class Troubles
     /// <value>Machines that no fence device can cut off.</value>
     public HashSet<string> Unfenceable { get; } = new(StringComparer.Ordinal);
 
+    /// <value>Machines that reach no fence device.</value>
+    public HashSet<string> WithoutDevices { get; } = new(StringComparer.Ordinal);
+
+    /// <value>Machines that have seen a fence device report a running node as off.</value>
+    public HashSet<string> Distrusting { get; } = new(StringComparer.Ordinal);
+
+    /// <value>By group: whether too many clients use it now. A group stays listed, so that the agents go on looking.</value>
+    public Dictionary<string, bool> Overloads { get; } = new(StringComparer.Ordinal);
+
+    /// <value>The services of listed groups that answer nobody.</value>
+    public HashSet<(string Machine, string Group)> Hanging { get; } = [];
+
     /// <value>Starts that succeed although the resource does not run afterwards.</value>
     public HashSet<(string Machine, string Resource)> EmptyStarts { get; } = [];
 
@@ -67,6 +79,8 @@ public sealed class Troubles
         SlowStops.Clear();
         EmptyStarts.Clear();
         Unfenceable.Clear();
+        WithoutDevices.Clear();
+        Distrusting.Clear();
         MigrationsFail = false;
     }
 

@@ -14,7 +14,7 @@ internal sealed class AppendOrders(ClusterConfig cluster, MemberReports members,
     public Wait? Decide(GroupInView group)
     {
         var (declared, owner, report) = (group.Declared, group.Owner, members.ReportOf(group.Owner, group.Name));
-        if (group.Running.Count != 1 || report is { State: GroupState.Starting, ObeyedTerm: 0 }
+        if (group.Running.Count != 1 || report.IsLeftRunning
             || report.Hash == group.Order.HashOf(declared) || !GroupHash.IsOfPrefix(report.Hash, declared.Resources))
             return null;
         if (members.RevisionOf(owner) != cluster.Revision)

@@ -95,7 +95,7 @@ internal sealed class Coordinator
         Moves.Merge();
         _pauses.Update();
         _formerOwners.Update();
-        _fencer.Advance(_views.Installed ? _views.Accepted.Members : NodeSet.None);
+        _fencer.Advance(_views.Installed ? _views.Accepted : View.None);
         if (_term is not null && !(_views.Coordinates && _term.View == _views.Accepted.Id))
             EndTerm();
         if (_term is null && _views.Coordinates)

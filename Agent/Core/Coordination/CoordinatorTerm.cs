@@ -27,9 +27,9 @@ internal sealed class CoordinatorTerm(
             report.Invalidate();
         var groups = cluster.Topology.Groups.ToDictionary(group => group.Name, Survey, StringComparer.Ordinal);
         var input = planner.InputFor(groups, copies);
-        proof.FenceRivals();
         report.UpdateRisks(proof);
         var plan = planner.Plan(input, groups);
+        proof.FenceRivals(groups.Values);
         dependencies.Update(groups);
         foreach (var groupPlan in plan)
         {

@@ -62,7 +62,7 @@ internal sealed class GroupDecisions(
     private Wait? Resume(GroupInView group)
     {
         var declared = group.Declared;
-        if (members.ReportOf(group.Owner, group.Name) is not { State: GroupState.Starting, ObeyedTerm: 0 } report)
+        if (members.ReportOf(group.Owner, group.Name) is not { IsLeftRunning: true } report)
             return null;
         var isAsDeclared = report.Hash == group.Order.HashOf(declared);
         if (!isAsDeclared && !members.Defers(group.Owner, report))

@@ -8,6 +8,9 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// <summary>One group's state in the view, for one evaluation. Nodes are indexes of the roster.</summary>
 internal sealed class GroupInView(Group declared, LastOrder order, GroupHistory history)
 {
+    /// <summary>Those of <see cref="Running"/> on which it was only left running.</summary>
+    private NodeSet _leftRunning;
+
     public Group Declared { get; } = declared;
 
     public string Name => Declared.Name;
@@ -36,8 +39,15 @@ internal sealed class GroupInView(Group declared, LastOrder order, GroupHistory 
     /// <inheritdoc cref="GroupEntry.Restarting"/>
     public bool Restarting { get; private set; }
 
-    /// <summary>Those that may keep it: a working copy is not given up for one that is leaving.</summary>
-    public NodeSet PossibleOwners => Leaving == Running ? Running : Running - Leaving;
+    /// <summary>Those that may keep it: a working copy is not given up for one that is leaving, or was only left running.</summary>
+    public NodeSet PossibleOwners
+    {
+        get
+        {
+            var staying = Leaving == Running ? Running : Running - Leaving;
+            return StartedOn.IsEmpty ? staying : staying - _leftRunning;
+        }
+    }
 
     /// <summary>The one of <see cref="Running"/> that keeps it; -1: it runs nowhere.</summary>
     public int Owner { get; set; } = -1;
@@ -74,6 +84,8 @@ internal sealed class GroupInView(Group declared, LastOrder order, GroupHistory 
         InTransition |= state is GroupState.Stopping or GroupState.Starting;
         if (state == GroupState.Started)
             StartedOn = StartedOn.With(member);
+        if (report.IsLeftRunning)
+            _leftRunning = _leftRunning.With(member);
         if (state is GroupState.Stopping or GroupState.Blocked)
             Leaving = Leaving.With(member);
     }

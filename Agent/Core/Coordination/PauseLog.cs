@@ -68,14 +68,22 @@ internal sealed class PauseLog(
 
     private bool IsReporter(Pause pause) => cluster.Best(pause.FirstView ?? views.Accepted.Members) == cluster.Self;
 
-    /// <summary>It was neither a hang of this agent nor a restart of the others.</summary>
+    /// <summary>It was neither a hang of this agent, nor a restart or standstill of the others.</summary>
     private bool WasNetwork(Pause pause)
     {
         var survivors = NodeSet.Of(cluster.Self);
         foreach (var other in peers.Up)
-            survivors = pause.Incarnations.GetValueOrDefault(other) == peers[other].Incarnation ? survivors.With(other) : survivors;
+            survivors = RanThroughout(other, pause) ? survivors.With(other) : survivors;
         var hasHung = peers.AwakeSince >= latecomers.LostAt && peers.AwakeSince + cluster.Keepalive > latecomers.ReturnedAt;
         return survivors.Count > 1 && quorum.Quorate(survivors) && !hasHung && latecomers.ReturnedAt > latecomers.LostAt;
+    }
+
+    /// <summary>The pause is measured from the last answered heartbeat to the next, so it is longer than the standstill.</summary>
+    private bool RanThroughout(int other, Pause pause)
+    {
+        var standstill = peers[other].Last!.Standstill;
+        var stoodStill = standstill > TimeSpan.Zero && pause.LastAnsweredAt + standstill + cluster.Deadtime > latecomers.ReturnedAt;
+        return pause.Incarnations.GetValueOrDefault(other) == peers[other].Incarnation && !stoodStill;
     }
 
     private void Log(Pause pause)

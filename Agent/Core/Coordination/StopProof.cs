@@ -57,20 +57,22 @@ internal sealed class StopProof(
     /// Where each half of a split has quorum alone, the other half is about to fence this one for its services. So this half fences first,
     /// without waiting until a start needs it.
     /// </summary>
-    public void FenceRivals()
+    public void FenceRivals(IEnumerable<GroupInView> groups)
     {
-        if (quorum.Exclusive || !cluster.Topology.Groups.Any(group => !group.Disabled && NeedsNodeOff(group)))
+        if (quorum.Exclusive)
             return;
-        if (listening.HasLeft || Listens() is not null)
+        var atStake = groups.Where(group => !group.Declared.Disabled && NeedsNodeOff(group.Declared)).ToList();
+        if (atStake.Count == 0 || listening.HasLeft || Listens() is not null)
             return;
         var outside = cluster.Nodes - View - peers.Up;
         foreach (var other in outside - fencer.Off(outside, View))
         {
             if (!cluster.CanBeFenced(other) || cluster.Declared(other) is { Maintenance: true } || HasShutDown(other))
                 continue;
-            if (GrantsExpireAt(other) is var expiry && expiry > step.Now)
-                wakeUp.By(expiry);
-            else if (cluster.Nodes.Count == 2) // the survivor looks again only on news, such as the heartbeat with which its peer returns
+            var patienceEnd = atStake.Min(group => PatienceEnd(group.Declared, other, MayChangeHalves(group, outside)));
+            if (!HasCome(Instant.Max(GrantsExpireAt(other), patienceEnd)))
+                continue;
+            if (cluster.Nodes.Count == 2) // the survivor looks again only on news, such as the heartbeat with which its peer returns
                 fencer.FenceOnce(other, FenceReason.Unresponsive);
             else
                 fencer.Fence(other, FenceReason.Unresponsive);
@@ -113,10 +115,40 @@ internal sealed class StopProof(
         if (listening.HasLeft || Listens() is not null || latecomers.Awaited.Contains(other))
             return;
         var silentAt = Instant.Max(peer.ReceivedAt, peer.CandidateReceivedAt) + cluster.Deadtime;
-        if (Instant.Max(silentAt, GrantsExpireAt(other)) is var due && due > step.Now)
-            wakeUp.By(due);
-        else
+        var stoppedAt = Instant.Max(silentAt, GrantsExpireAt(other));
+        if (HasCome(Instant.Max(stoppedAt, fencer.Patience.EndWithoutTakeover(other))))
             fencer.FenceOnce(other, reason);
+    }
+
+    /// <summary>If it has not, the coordinator wakes up then.</summary>
+    private bool HasCome(Instant due)
+    {
+        if (due > step.Now)
+            wakeUp.By(due);
+        return due <= step.Now;
+    }
+
+    /// <summary>VIPs start in no time, so only a service is worth the wait for a stunned node.</summary>
+    private Instant PatienceEnd(Group group, int other, bool enablesTakeover)
+    {
+        if (!GroupServices.AnyIn(group))
+            return Instant.Past;
+        return enablesTakeover ? fencer.Patience.EndForTakeover(other) : fencer.Patience.EndWithoutTakeover(other);
+    }
+
+    /// <summary>The half that does not run the group could take it over. Of the other half, only the last reports are known.</summary>
+    private bool MayChangeHalves(GroupInView group, NodeSet outside)
+    {
+        if (group.Running.IsEmpty)
+            return group.Target >= 0;
+        foreach (var other in outside)
+        {
+            var isStandby = cluster.Declared(other) is { Standby: true } || peers[other].Last is { Standby: true };
+            if (!isStandby && Candidacy.IsCandidate(cluster.Topology, group.Declared, cluster.Name(other)))
+                return true;
+        }
+
+        return false;
     }
 
     private Wait? Listens(string? group = null)
@@ -200,7 +232,7 @@ internal sealed class StopProof(
             return new Wait(WaitReason.Reports, name);
         }
 
-        if (cluster.CanBeFenced(other))
+        if (cluster.CanBeFenced(other) && HasCome(PatienceEnd(group, other, enablesTakeover: true)))
             fencer.Fence(other, FenceReason.Unresponsive);
         if (reset == Instant.Never && (!cluster.CanBeFenced(other) || fencer.Failing.Contains(other)))
             return new Wait(WaitReason.Fencing, name, NeedsOperator: true);

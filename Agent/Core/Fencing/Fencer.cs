@@ -19,6 +19,8 @@ internal sealed class Fencer(
 
     private readonly IncarnationEvidence _evidence = new(cluster, self, peers, quorum);
     private readonly StuckMembers _stuck = new(cluster, peers, quorum, local);
+    private readonly FenceDeputies _deputies = new(step, cluster, peers);
+    private readonly ReceivedFenceOrders _receivedOrders = new(cluster, peers);
     private readonly SortedDictionary<int, Attempt> _attempts = [];
 
     /// <summary>By node: the end of this node's last request. Not in its attempt, which a peer's earlier success can replace.</summary>
@@ -29,8 +31,13 @@ internal sealed class Fencer(
     /// <summary>The nodes that some member has fenced since they were last in the view.</summary>
     private NodeSet _fencedWhileAway;
 
-    /// <summary>The nodes whose fencing has failed here since they were last in the view, and has not succeeded since.</summary>
+    /// <summary>The nodes that neither this one nor a deputy could fence since they were last in the view.</summary>
     public NodeSet Failing { get; private set; }
+
+    public FencePatience Patience { get; } = new(step, cluster, self, peers);
+
+    /// <inheritdoc cref="FenceDeputies.Orders"/>
+    public ImmutableArray<FenceOrder> Orders => _deputies.Orders;
 
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
@@ -41,20 +48,23 @@ internal sealed class Fencer(
         {
             case FenceRequested request when cluster.Roster.IndexOf(request.Node) is >= 0 and var other: Requested(other); break;
             case NodeFenced fenced when cluster.Roster.IndexOf(fenced.Node) is >= 0 and var other: Confirmed(other); break;
-            case FenceFailed failed when cluster.Roster.IndexOf(failed.Node) is >= 0 and var other: Failed(other, failed.Error); break;
+            case FenceFailed failed when cluster.Roster.IndexOf(failed.Node) is >= 0 and var other: Failed(other, failed); break;
             default: break;
         }
     }
 
-    /// <summary>Fences the members that cannot stop a resource, and the nodes that an operator named.</summary>
-    public void Advance(NodeSet view)
+    /// <summary>Fences the members that cannot stop a resource, and the nodes that an operator or another member named.</summary>
+    public void Advance(View installed)
     {
+        var view = installed.Members;
         NextDeadline = Instant.Never;
         _view = view;
         (_fencedWhileAway, Failing) = (_fencedWhileAway - view, Failing - view);
         MergeReports();
         foreach (var member in view)
             ForgetSilence(member);
+        _deputies.DropUnwanted();
+        FollowOrders(installed);
         var stuck = _stuck.In(view);
         foreach (var other in _byOperator)
             Fence(other, FenceReason.Operator);
@@ -71,22 +81,23 @@ internal sealed class Fencer(
     /// <summary>Requests it now, or when a retry is due, unless another member is fencing the node.</summary>
     public void Fence(int other, FenceReason reason)
     {
+        if (_deputies.Continue(other, reason, _view))
+        {
+            // A deputy that ignores its order sends nothing new, so no packet need cause the next evaluation.
+            NextDeadline = Instant.Min(NextDeadline, step.Now + cluster.Keepalive);
+            return;
+        }
+
         if (PeerFences(other))
             return;
         if (!_attempts.TryGetValue(other, out var attempt))
             _attempts.Add(other, attempt = new Attempt { RetryAt = step.Now + (FencesFirst(other) ? TimeSpan.Zero : cluster.Deadtime) });
-        attempt.IsForSilence = reason is FenceReason.Unresponsive or FenceReason.CurrentCopy && !_byOperator.Contains(other);
-        NextDeadline = Instant.Min(NextDeadline, Instant.Max(attempt.RetryAt, step.Now));
-        if (attempt.RetryAt > step.Now)
-            return;
-        (attempt.RequestedAt, attempt.DoneAt, attempt.RetryAt) = (step.Now, Instant.Never, step.Now + RequestTimeout);
-        (attempt.Known, attempt.Incarnation) = (_evidence.Snapshot(other), peers[other].Incarnation);
-        attempt.IsWithdrawn = false;
-        _mayBeHitUntil[other] = attempt.RetryAt;
-        step.Changed = true;
+        if (attempt.Failures > 0)
+            Failing = Failing.With(other);
+        attempt.IsForSilence = IsForSilence(other, reason);
+        if (attempt.RetryAt <= step.Now)
+            Request(other, attempt, reason);
         NextDeadline = Instant.Min(NextDeadline, attempt.RetryAt);
-        step.Emit(EventKind.NodeFencing, EventSeverity.Warning, ("target", cluster.Name(other)), ("reason", reason.Code()));
-        step.Effects.Add(new FenceNode(cluster.Name(other), reason.Code()));
     }
 
     /// <summary>At most once until the node has been a member again: a further power cycle would only interrupt its boot.</summary>
@@ -153,16 +164,54 @@ internal sealed class Fencer(
         return [.. reports];
     }
 
+    private bool IsForSilence(int other, FenceReason reason) =>
+        reason is FenceReason.Unresponsive or FenceReason.CurrentCopy && !_byOperator.Contains(other);
+
+    private void Request(int other, Attempt attempt, FenceReason reason)
+    {
+        (attempt.RequestedAt, attempt.DoneAt, attempt.RetryAt) = (step.Now, Instant.Never, step.Now + RequestTimeout);
+        (attempt.Known, attempt.Incarnation) = (_evidence.Snapshot(other), peers[other].Incarnation);
+        attempt.IsWithdrawn = false;
+        _mayBeHitUntil[other] = attempt.RetryAt;
+        step.Changed = true;
+        step.Emit(EventKind.NodeFencing, EventSeverity.Warning, ("target", cluster.Name(other)), ("reason", reason.Code()));
+        step.Effects.Add(new FenceNode(cluster.Name(other), reason.Code()));
+    }
+
+    private void Withdraw(int other)
+    {
+        if (_attempts.GetValueOrDefault(other) is not { IsWithdrawn: false } attempt || attempt.RequestedAt == Instant.Never)
+            return;
+        step.Effects.Add(new WithdrawFencing(cluster.Name(other)));
+        attempt.IsWithdrawn = true;
+    }
+
+    /// <summary>A deputy tries once for each order. The member that gave the order decides about retries.</summary>
+    private void FollowOrders(View installed)
+    {
+        var (begun, ended) = _receivedOrders.Follow(installed);
+        foreach (var order in ended)
+            Withdraw(order.Node);
+        foreach (var order in begun)
+        {
+            if (!_attempts.TryGetValue(order.Node, out var attempt))
+                _attempts.Add(order.Node, attempt = new Attempt());
+            if (attempt.RequestedAt != Instant.Never)
+                continue;
+            attempt.IsForSilence = IsForSilence(order.Node, order.Reason);
+            Request(order.Node, attempt, order.Reason);
+        }
+    }
+
     /// <summary>A member's earlier silence is no reason to fence it. An old attempt would also skip the wait of a pair's standby.</summary>
     private void ForgetSilence(int member)
     {
+        Patience.Forget(member);
         if (!_attempts.TryGetValue(member, out var attempt) || !attempt.IsForSilence)
             return;
         if (attempt.RequestedAt != Instant.Never)
         {
-            if (!attempt.IsWithdrawn)
-                step.Effects.Add(new WithdrawFencing(cluster.Name(member)));
-            attempt.IsWithdrawn = true;
+            Withdraw(member);
             return;
         }
 
@@ -210,8 +259,9 @@ internal sealed class Fencer(
         step.Emit(EventKind.NodeFenced, EventSeverity.Info, ("target", cluster.Name(other)));
     }
 
-    private void Failed(int other, Sentence error)
+    private void Failed(int other, FenceFailed failure)
     {
+        var error = failure.Error;
         if (!_attempts.TryGetValue(other, out var attempt))
             return;
         _mayBeHitUntil.Remove(other);
@@ -222,7 +272,8 @@ internal sealed class Fencer(
             return;
         }
 
-        Failing = Failing.With(other);
+        if (!failure.DistrustsDevice)
+            _deputies.Begin(other);
         var pause = FirstPause * Math.Pow(2, attempt.Failures);
         pause = pause < LongestPause ? pause : LongestPause;
         (attempt.RequestedAt, attempt.RetryAt, attempt.Failures) = (Instant.Never, step.Now + pause, Math.Min(attempt.Failures + 1, 8));
@@ -258,6 +309,8 @@ internal sealed class Fencer(
                 || (_attempts.TryGetValue(node, out var known) && known.Incarnation == incarnation && known.DoneAt != Instant.Never)
                 || !_evidence.IsLatest(observers, node, incarnation))
                 continue;
+            Failing = Failing.Without(node);
+            _deputies.End(node);
             _attempts[node] = new Attempt
             {
                 Known = _evidence.Snapshot(node),

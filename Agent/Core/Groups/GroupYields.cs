@@ -33,6 +33,9 @@ internal sealed class GroupYields(StepContext step, ClusterConfig cluster, Local
         var isOwner = group.State == GroupState.Started;
         if (isOwner && step.Now < group.StartedSince + cluster.Deadtime + Grace)
             return;
+        // The observers of an overloaded service wait in its queue too. See OverloadRule.
+        if (isOwner && facts.Failure is not null && group.Conditions.State == EligibilityState.Pending)
+            return;
         var before = group.Failures.Yield ?? new(group.Name, _boot, Instant.Past);
         var after = isOwner ? before.AsOwner(facts, step.Now) : before.AsStandby(facts, step.Now);
         if (after == before)

@@ -83,9 +83,9 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
         _all = Array.FindAll(_all, other => other.Name != group.Name);
     }
 
-    /// <summary>A peer reports a group as running that also runs here. A clone does not count, because it is meant to.</summary>
+    /// <summary>A peer has started a group that also runs here. A clone does not count, because it is meant to.</summary>
     public bool AnyRunsIn(ImmutableArray<GroupEntry> reports) =>
-        reports.Any(report => !report.Idle && Find(report.Group) is { Idle: false, NeedsLease: true } own
+        reports.Any(report => !report.Idle && !report.IsLeftRunning && Find(report.Group) is { Idle: false, NeedsLease: true } own
             && own.Declared is not { OnEveryMember: true });
 
     public bool IsUnmanaged(LocalGroup group) => cluster.Maintenance || cluster.Group(group.Name)?.Unmanaged == true;

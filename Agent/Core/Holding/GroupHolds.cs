@@ -117,6 +117,5 @@ internal sealed class GroupHolds(
         return waiting;
     }
 
-    private bool AwaitsOrder(GroupEntry report) =>
-        report is { State: GroupState.Starting, ObeyedTerm: 0 } && cluster.Group(report.Group) is { OnEveryMember: false };
+    private bool AwaitsOrder(GroupEntry report) => report.IsLeftRunning && cluster.Group(report.Group) is { OnEveryMember: false };
 }

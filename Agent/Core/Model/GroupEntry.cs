@@ -42,6 +42,9 @@ public readonly record struct GroupEntry(string Group, GroupState State, ulong O
     /// <summary>The sender has proven the group stopped.</summary>
     internal bool Idle => State is GroupState.Stopped or GroupState.Failed;
 
+    /// <summary>A hold or an earlier agent has left its services running, and its VIPs wait for an order.</summary>
+    internal bool IsLeftRunning => State == GroupState.Starting && ObeyedTerm == 0;
+
     /// <summary>-1: the group is not listed. Agents sort groups by name, but the format does not require it.</summary>
     internal static int PositionIn(ReadOnlySpan<GroupEntry> reports, string group)
     {

@@ -84,9 +84,14 @@ public sealed record Heartbeat
     /// <summary>The time that the sender allows for the stop of its slowest group. Zero without services, and from 0.7.0.</summary>
     public TimeSpan LongestStop { get; init; }
 
+    /// <summary>For how long the sender did not run, if that has just ended; else zero.</summary>
+    public TimeSpan Standstill { get; init; }
+
     public ImmutableArray<MoveEntry> Moves { get; init; } = [];
 
     public ImmutableArray<FenceEntry> Fenced { get; init; } = [];
+
+    public ImmutableArray<FenceOrder> FenceOrders { get; init; } = [];
 
     /// <summary>The peers whose echo is getting old. They are asked to send before their next keepalive.</summary>
     public NodeSet Polls { get; init; }
@@ -130,7 +135,7 @@ public sealed record Heartbeat
             && VotesClosed == earlier.VotesClosed && Votes == earlier.Votes && SameGrantees(earlier.OpenGrants)
             && LongestGrant == earlier.LongestGrant && Fenced.Length == 0 && earlier.Fenced.Length == 0
             && Same(Replicas, earlier.Replicas) && Attributes == earlier.Attributes
-            && Same(Watchdogs, earlier.Watchdogs) && LongestStop == earlier.LongestStop
+            && Same(Watchdogs, earlier.Watchdogs) && LongestStop == earlier.LongestStop && Same(FenceOrders, earlier.FenceOrders)
             && Same(Groups, earlier.Groups) && Same(Orders, earlier.Orders) && Same(Moves, earlier.Moves);
     }
 
@@ -177,6 +182,11 @@ public readonly record struct MoveEntry(string Group, ulong Number, int Target);
 /// <param name="Off">The fencing is confirmed.</param>
 /// <param name="Since">For how long, by the sender's clock.</param>
 public readonly record struct FenceEntry(int Node, ulong Incarnation, bool Off, TimeSpan Since);
+
+/// <summary>The sender has failed to fence a node, and orders another member to try once. The order holds while it is repeated.</summary>
+/// <param name="Incarnation">The one that is to end.</param>
+/// <param name="Sequence">Of the sender's first packet with this order.</param>
+public readonly record struct FenceOrder(int Node, ulong Incarnation, FenceReason Reason, int Deputy, ulong Sequence);
 
 /// <summary>
 /// The coordinator's decision for one group: the target runs it, and every other member stops it. A node starts only on an order with a

@@ -182,6 +182,9 @@ public sealed record FenceFailed(string Node, Sentence Error) : NodeInput
 {
     /// <summary>The error of a request that <see cref="WithdrawFencing"/> has ended before any device acted.</summary>
     public static readonly Sentence Dropped = $"its heartbeats still arrive";
+
+    /// <value>A device has called this node off while it ran. Another member may not know that, so none is asked to try.</value>
+    public bool DistrustsDevice { get; init; }
 }
 
 /// <summary>A planned restart is about to begin, so the node requests a lease that outlasts it.</summary>

@@ -40,9 +40,10 @@ internal sealed class HeartbeatWatch(StepContext step, ClusterConfig cluster, Pe
         var peer = peers[other];
         var warntime = TimeSpan.FromMilliseconds(cluster.Topology.Timing.WarntimeMs);
         var previous = _previous[other];
-        // An agent that has restarted was not running in between, so it was not late.
-        if (previous.At != default && previous.Incarnation == peer.Incarnation && peer.Up && peer.ReceivedAt - previous.At is var interval
-            && interval > warntime)
+        // An agent that has restarted was not running in between, so it was not late. Nor was the peer of one that stood still.
+        var isSameRun = previous.At != default && previous.Incarnation == peer.Incarnation && peer.Up;
+        var interval = peer.ReceivedAt - Instant.Max(previous.At, peers.AwakeSince);
+        if (isSameRun && interval > warntime)
             step.Emit(EventKind.HeartbeatLate, EventSeverity.Warning, ("peer", cluster.Name(other)),
                 ("intervalMs", EventField.Ms(interval)));
         _previous[other] = (peer.ReceivedAt, peer.Incarnation);

@@ -226,8 +226,8 @@ public static class Planner
     private static IEnumerable<GroupFacts> Watched(GroupFacts group, IEnumerable<GroupFacts> followers) => followers.Prepend(group)
         .Where(one => !one.Declared.Disabled && MayBeMarked(one.Declared));
 
-    private static bool MayBeMarked(Group group) =>
-        group.MoveWhenNotServed == true || group.Resources.Any(resource => resource is DirectorResource) || group.DeliveredVips().Any();
+    private static bool MayBeMarked(Group group) => group is { MoveWhenNotServed: true } or { Conditions: [_, ..] }
+        || group.Resources.Any(resource => resource is DirectorResource) || group.DeliveredVips().Any();
 
     private static int Score(PlacementInput input, GroupFacts group, int node) =>
         (int)group.Declared.ScoreOf(input.Nodes[node].Name, group.At(node).Eligibility.Weight)

@@ -96,14 +96,31 @@ public sealed class LeftOverCleanup(ILeftOverHost host, string node, bool keep)
         host.CompleteRecords();
         if (topology.Nodes.All(n => n.Name != node))
             return;
-        var adoptable = FoundGroups.ToAdopt(topology, mine.Where(g => g.OnEveryMember || g.Resources.Any(MayBeLeft)));
+        var started = host.Started ?? [];
+        var adoptable = FoundGroups.ToAdopt(topology, mine.Where(g => g.OnEveryMember || ToStop(g, started).Any()));
         var groups = mine.FindAll(g => adoptable.Contains(g.Name, StringComparer.Ordinal));
         _phase = groups.Count == 0 ? Phase.Settled : Phase.Probing;
         if (_phase == Phase.Probing)
-            Probe(topology, groups);
+            Probe(topology, groups, started);
     }
 
     private static bool MayBeLeft(Resource resource) => resource is { Exclusive: true, OnEveryMember: false, EndsWithLease: false };
+
+    /// <summary>
+    /// What may run only on the group's owner, in the order of a stop. A service that tolerates two copies counts only if an agent has
+    /// started it, because an administrator may run it on every node.
+    /// </summary>
+    private static IEnumerable<Resource> ToStop(Group group, IReadOnlyList<Group> started)
+    {
+        var recorded = started.Where(one => one.Name == group.Name).SelectMany(one => one.Resources);
+        return group.Resources.Reverse().Where(resource => MayBeLeft(resource) || WasStarted(resource));
+
+        bool WasStarted(Resource resource) =>
+            resource is { OnEveryMember: false, EndsWithLease: false } && recorded.Any(one => Planner.SameRun(one, resource));
+    }
+
+    /// <summary>The peers count on a watchdog only for exclusive services.</summary>
+    private bool MayKeep(Group group) => keep || (!group.OnEveryMember && !group.Resources.Any(MayBeLeft));
 
     private static bool CanBeFound(Resource resource) => !resource.EndsWithLease && !GroupConditions.IsStoredScript(resource);
 
@@ -142,18 +159,18 @@ public sealed class LeftOverCleanup(ILeftOverHost host, string node, bool keep)
     }
 
     /// <summary>A group counts as running if all of it runs; an unmanaged one, which is never cleared, if any of it does.</summary>
-    private void Probe(ClusterTopology topology, List<Group> groups)
+    private void Probe(ClusterTopology topology, List<Group> groups, IReadOnlyList<Group> started)
     {
         var found = new HashSet<string>(StringComparer.Ordinal);
         var probes = groups.SelectMany(group => group.Resources.Where(CanBeFound)
-            .Chunk(group.Unmanaged == true ? 1 : group.Resources.Count).Select(resources => (group.Name, resources))).ToList();
+            .Chunk(group.Unmanaged == true ? 1 : group.Resources.Count).Select(resources => (group, resources))).ToList();
         var open = probes.Count + 1;
         foreach (var (group, resources) in probes)
         {
-            host.Find(group, resources, runs =>
+            host.Find(group.Name, resources, runs =>
             {
-                if (runs && keep)
-                    found.Add(group);
+                if (runs && MayKeep(group))
+                    found.Add(group.Name);
                 Probed();
             });
         }
@@ -165,14 +182,14 @@ public sealed class LeftOverCleanup(ILeftOverHost host, string node, bool keep)
             if (--open > 0)
                 return;
             Running = FoundGroups.ToAdopt(topology, groups.Where(g => found.Contains(g.Name)));
-            ClearPartial(topology, groups.Where(g => !found.Contains(g.Name) && !(keep && g.Unmanaged == true)));
+            ClearPartial(topology, groups.Where(g => !found.Contains(g.Name) && !(MayKeep(g) && g.Unmanaged == true)), started);
         }
     }
 
-    private void ClearPartial(ClusterTopology topology, IEnumerable<Group> groups)
+    private void ClearPartial(ClusterTopology topology, IEnumerable<Group> groups, IReadOnlyList<Group> started)
     {
         (_phase, _recorded) = (Phase.ClearingPartial, host.Unrecorded ? null : host.Started);
-        _unproven.AddRange(groups.SelectMany(g => g.Resources.Reverse().Where(MayBeLeft).Select(r => (g.Name, r))));
+        _unproven.AddRange(groups.SelectMany(g => ToStop(g, started).Select(r => (g.Name, r))));
         host.After(Patience, LosePatience);
         host.After(PatienceWithCopies, () =>
         {
@@ -197,7 +214,8 @@ public sealed class LeftOverCleanup(ILeftOverHost host, string node, bool keep)
     private void JoinAnyway(ClusterTopology topology)
     {
         var unstopped = _unproven.Select(r => new UnstoppedGroup(r.Group, Foreign: _recorded?.All(g => g.Name != r.Group) ?? false));
-        if ((keep || unstopped.All(group => group.Foreign))
+        var exclusive = _unproven.Where(r => r.Resource.Exclusive).Select(r => r.Group);
+        if ((keep || unstopped.All(group => group.Foreign || !exclusive.Contains(group.Group, StringComparer.Ordinal)))
             && _unproven.All(r => topology.Groups.Any(g => g.Name == r.Group && g.Resources.Any(d => Planner.SameRun(r.Resource, d)))))
             (Unstopped, Left, _phase) = ([.. unstopped.Distinct()], Left.Clear(), Phase.Settled);
     }

@@ -52,13 +52,19 @@ internal static class AdditionsCodec
             writer.Duration(packet.LongestStop);
         writer.Wrap(HeartbeatAdditions.LongestStop, start);
         AttributeCodec.WriteCommitDefault(ref writer, packet.Attributes);
+        FenceCodec.WriteOrders(ref writer, nodes, packet.FenceOrders);
+
+        start = writer.Written;
+        if (packet.Standstill > TimeSpan.Zero)
+            writer.Duration(packet.Standstill);
+        writer.Wrap(HeartbeatAdditions.Standstill, start);
     }
 
     /// <summary>Reads to the end of the packet.</summary>
     /// <param name="groups">Those of the body. Their details are filled in.</param>
     public static Additions Read(ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups)
     {
-        var read = new Additions { Moves = [], Fenced = [], Replicas = [], Watchdogs = [] };
+        var read = new Additions { Moves = [], Fenced = [], FenceOrders = [], Replicas = [], Watchdogs = [] };
         for (var last = 0; reader.Refusal is null && !reader.AtEnd;)
         {
             var tag = reader.Byte();
@@ -67,7 +73,7 @@ internal static class AdditionsCodec
             last = tag;
             var length = (int)reader.Number(HeartbeatCodec.MaxLength);
             if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes or HeartbeatAdditions.Restarts
-                or HeartbeatAdditions.Staging or HeartbeatAdditions.Edits or HeartbeatAdditions.Links)
+                or HeartbeatAdditions.Staging or HeartbeatAdditions.Edits or HeartbeatAdditions.Links or HeartbeatAdditions.FenceOrders)
                 reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
             var end = reader.Position + length;
             ReadOne(ref reader, ref nodes, groups, tag, end, ref read);
@@ -83,6 +89,7 @@ internal static class AdditionsCodec
     {
         HeartbeatAdditions.LongestGrant => read.LongestGrant == TimeSpan.Zero,
         HeartbeatAdditions.LongestStop => read.LongestStop == TimeSpan.Zero,
+        HeartbeatAdditions.Standstill => read.Standstill == TimeSpan.Zero,
         HeartbeatAdditions.CommitDefault => read.Attributes is not { KnowsCommitDefault: true },
         HeartbeatAdditions.Boot => read.Boot == 0,
         HeartbeatAdditions.Release => !read.LeaseReleased && !read.AcceptsRelease,
@@ -104,6 +111,7 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.LongestGrant: read.LongestGrant = reader.Duration(); break;
             case HeartbeatAdditions.Moves: read.Moves = MoveCodec.Read(ref reader, ref nodes, groups, end); break;
             case HeartbeatAdditions.Fenced: read.Fenced = FenceCodec.Read(ref reader, ref nodes, end); break;
+            case HeartbeatAdditions.FenceOrders: read.FenceOrders = FenceCodec.ReadOrders(ref reader, ref nodes, end); break;
             case HeartbeatAdditions.Polls: read.Polls = nodes.Nodes(ref reader); break;
             case HeartbeatAdditions.Boot: read.Boot = (uint)reader.Number(uint.MaxValue); break;
             case HeartbeatAdditions.Replicas: read.Replicas = ReplicaCodec.Read(ref reader, end); break;
@@ -112,6 +120,7 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.Watchdogs: read.Watchdogs = WatchdogCodec.Read(ref reader, end); break;
             case HeartbeatAdditions.Attributes: read.Attributes = AttributeCodec.Read(ref reader); break;
             case HeartbeatAdditions.LongestStop: read.LongestStop = reader.Duration(); break;
+            case HeartbeatAdditions.Standstill: read.Standstill = reader.Duration(); break;
             case HeartbeatAdditions.CommitDefault: read.Attributes = AttributeCodec.ReadCommitDefault(ref reader, read.Attributes); break;
             default: ReadGroupDetails(ref reader, ref nodes, groups, tag, end); break;
         }
@@ -138,7 +147,7 @@ internal static class AdditionsCodec
 internal record struct Additions(
     TimeSpan LongestGrant, ImmutableArray<MoveEntry> Moves, ImmutableArray<FenceEntry> Fenced, NodeSet Polls, uint Boot,
     ImmutableArray<ReplicaEntry> Replicas, bool LeaseReleased, bool AcceptsRelease, ImmutableArray<WatchdogEntry> Watchdogs,
-    AttributeEntry? Attributes, TimeSpan LongestStop);
+    AttributeEntry? Attributes, TimeSpan LongestStop, ImmutableArray<FenceOrder> FenceOrders, TimeSpan Standstill);
 
 /// <summary>The tags. A number is never used again.</summary>
 internal static class HeartbeatAdditions
@@ -162,4 +171,6 @@ internal static class HeartbeatAdditions
     public const byte Links = 19;
     public const byte LongestStop = 20;
     public const byte CommitDefault = 24;
+    public const byte FenceOrders = 25;
+    public const byte Standstill = 26;
 }

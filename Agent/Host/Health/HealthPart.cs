@@ -56,6 +56,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
         Conditions = new(state.Node, host.Kernel, needs, state.Events, host.Time, state.Loop.Post)
         {
             Signals = new(state.Signals),
+            Overloads = new(group => state.Board.Latest?.Runs(group) == true, group => _verifier?.AnswersClients(group) == true),
             Rating = resources.Rate,
             Access = resources.Obstacles,
             Delivery = (topology, groups) => privileges.AddMarks(vips.Delivery.Conditions(groups), groups)

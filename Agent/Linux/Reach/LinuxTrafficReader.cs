@@ -17,6 +17,8 @@ public sealed class LinuxTrafficReader : ITrafficReader
     private const uint EndedSockets = (1 << 0) | (1 << 2); // SKNLGRP_INET_TCP_DESTROY and SKNLGRP_INET6_TCP_DESTROY
     private const ushort Info = 2; // INET_DIAG_INFO, which is a struct tcp_info
     private const uint Closing = (1 << 9) | (1 << 11); // LAST_ACK and CLOSING: the client has given up, and data is still unsent
+    private const uint RecentMs = 1_000;
+    private const uint PromptMs = 200;
     private const byte SynReceived = 3, CloseWait = 8;
 
     /// <summary>Under heavy traffic the kernel sends its notices only for this part of each reading.</summary>
@@ -141,7 +143,20 @@ public sealed class LinuxTrafficReader : ITrafficReader
             _ when socket.WriteQueue > 1 => ConnectionProgress.Unconfirmed,
             _ => ConnectionProgress.Idle,
         };
-        return new(socket.Local, socket.Remote, progress) { Delivered = info.Acknowledged };
+        return new(socket.Local, socket.Remote, progress) { Delivered = info.Acknowledged, Response = ResponseOf(socket, info) };
+    }
+
+    /// <summary>A socket has an inode from its accept until its close. The kernel acknowledges for a program that hangs.</summary>
+    private static ServiceResponse ResponseOf(SocketMessage.Answer socket, TcpInfo info)
+    {
+        if (socket.Inode == 0)
+            return ServiceResponse.None;
+        var hasSent = info.DataSegmentsOut > 0;
+        if (hasSent && info is { LastSentMs: < RecentMs, Retransmits: 0 })
+            return ServiceResponse.Answering;
+        var isAsked = info.DataSegmentsIn > 0 && (!hasSent || info.LastDataMs < info.LastSentMs);
+        var isOverdue = socket.State == CloseWait || (isAsked && info.LastDataMs > PromptMs);
+        return isOverdue ? ServiceResponse.Overdue : ServiceResponse.Idle;
     }
 
     /// <summary>Some fields of struct tcp_info (linux/tcp.h).</summary>
@@ -150,8 +165,10 @@ public sealed class LinuxTrafficReader : ITrafficReader
     {
         [FieldOffset(2)] public byte Retransmits;
         [FieldOffset(4)] public byte BackOff;
+        [FieldOffset(44)] public uint LastSentMs;
         [FieldOffset(52)] public uint LastDataMs;
         [FieldOffset(120)] public ulong Acknowledged;
         [FieldOffset(152)] public uint DataSegmentsIn;
+        [FieldOffset(156)] public uint DataSegmentsOut;
     }
 }

@@ -7,7 +7,7 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>Fence devices that would fail when they are needed.</summary>
 internal static class FenceRules
 {
-    /// <summary>In the data of a device that works from other nodes: the node that could not be fenced.</summary>
+    /// <summary>In the data of a device that works from other nodes: the node whose fencing would fail at first.</summary>
     public const string Target = "target";
 
     public static IEnumerable<Finding> Of(ClusterView view) =>
@@ -30,18 +30,21 @@ internal static class FenceRules
             from target in device.Nodes
             from test in failed
             where test.Node == FencerOf(view, target)
-            select Unusable(device, test.Node, target, test.Result);
+            let hasDeputy = tests.Exists(other => other.Result.Ok && other.Node != target)
+            select Unusable(device, test.Node, target, test.Result, hasDeputy);
         return needed.FirstOrDefault();
     }
 
-    private static Finding Unusable(FenceDevice device, string fencer, string target, FenceReport test)
+    private static Finding Unusable(FenceDevice device, string fencer, string target, FenceReport test, bool hasDeputy)
     {
         var detail = test.Detail;
-        Sentence message = $"{fencer} would have to fence {target}, but the fence device {device.Name} does not work from there: {detail}";
+        var message = hasDeputy
+            ? (Sentence)$"Fencing {target} would be slow: {fencer} tries first, and {device.Name} does not work from there: {detail}"
+            : (Sentence)$"{fencer} would have to fence {target}, but the fence device {device.Name} does not work from there: {detail}";
         return Down(device, [fencer], message) with { Data = [(Target, target)] };
     }
 
-    /// <summary>Only the coordinator fences a lost node. That is the remaining member with the highest priority.</summary>
+    /// <summary>The coordinator is the first to try. That is the remaining member with the highest priority.</summary>
     private static string? FencerOf(ClusterView view, string target) => view.Status.Topology.Nodes
         .Where(node => node.Name != target && view.Members.Contains(node.Name))
         .OrderByDescending(node => node.Priority).ThenBy(node => node.Name, StringComparer.Ordinal).FirstOrDefault()?.Name;

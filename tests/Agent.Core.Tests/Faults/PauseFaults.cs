@@ -20,6 +20,12 @@ internal static class PauseFaults
         new("A latecomer is fenced at once", "Membership/Latecomers.cs", "if (IsRecovering &&", "if (!FAULT && IsRecovering &&"),
         new("A fence request outlasts its node's return", "Fencing/Fencer.cs",
             "|| !attempt.IsForSilence", "|| FAULT || !attempt.IsForSilence"),
+        new("A stunned node is fenced at once", "Coordination/StopProof.cs",
+            "if (!GroupServices.AnyIn(group))", "if (FAULT || !GroupServices.AnyIn(group))"),
+        new("Another member is asked to use a distrusted fence device", "Fencing/Fencer.cs",
+            "if (!failure.DistrustsDevice)", "if (FAULT || !failure.DistrustsDevice)"),
+        new("A member fences after its order has ended", "Fencing/Fencer.cs",
+            "foreach (var order in ended)", "foreach (var order in FAULT ? [] : ended)"),
         new("A carrier that all nodes lack stops a service", "Groups/Successors.cs",
             "(report.LacksLink)", "(!FAULT && report.LacksLink)"),
     ];

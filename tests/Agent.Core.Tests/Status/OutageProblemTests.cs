@@ -71,7 +71,7 @@ public sealed class OutageProblemTests
     [Fact]
     public void Fencing_that_has_failed_asks_for_an_operator_also_during_its_retry()
     {
-        var view = After($"{Fenced}; fencing takes 10 s; host1 cannot be fenced; power off host1; after 20 s");
+        var view = After($"{Fenced}; fencing takes 10 s; host1 cannot be fenced; power off host1; after 30 s");
 
         var problem = Assert.Single(view.Problems, p => p.Severity == ProblemSeverity.Critical);
         Assert.Equal((ProblemCode.GroupBlocked, OperationKind.ConfirmFenced), (problem.Code, problem.Remedy.Action?.Kind));
@@ -80,7 +80,7 @@ public sealed class OutageProblemTests
     [Fact]
     public void An_earlier_failure_of_fencing_does_not_count_once_the_node_has_returned()
     {
-        var view = After($"{Fenced}; host1 cannot be fenced; power off host1; after 5 s; power on host1; after 10 s; "
+        var view = After($"{Fenced}; host1 cannot be fenced; power off host1; after 10 s; power on host1; after 10 s; "
             + "host1 can be fenced; fencing takes 30 s; power off host1; after 20 s");
 
         Assert.Equal(ProblemCode.GroupDown, Assert.Single(view.Problems, p => p.Severity == ProblemSeverity.Critical).Code);

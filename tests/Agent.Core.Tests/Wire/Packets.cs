@@ -87,6 +87,9 @@ internal static class Packets
 
     public static Heartbeat Release => First with { LeaseReleased = true };
 
+    private static FenceOrder OrderToFence(Echo echo, int deputy) =>
+        new(echo.Peer, echo.Incarnation, (FenceReason)(echo.Sequence % 4), deputy, echo.Sequence);
+
     private static QuorumRule Rule(long revision, params (int Node, int Votes)[] voters) => new(revision, QuorumTraits.None, 0, voters);
 
     private static Gen<QuorumRule> Rules(int nodes) =>
@@ -163,8 +166,10 @@ internal static class Packets
             Groups = [.. groups],
             Orders = [.. orders],
             LongestGrant = small % 13 == 0 ? lease : TimeSpan.Zero,
+            Standstill = small % 9 == 0 ? lease : TimeSpan.Zero,
             Moves = [.. groups.Where((_, i) => i % 2 == small % 2).Select(word => new MoveEntry(word.Group, word.ObeyedTerm, echoes.Length > 0 ? echoes[0].Peer : -1))],
             Fenced = small % 5 == 0 ? [.. echoes.Select(echo => new FenceEntry(echo.Peer, echo.Incarnation, echo.Granted, echo.Held))] : [],
+            FenceOrders = small % 7 == 0 ? [.. echoes.Select(echo => OrderToFence(echo, deputy: echoes[0].Peer))] : [],
             Replicas = [.. numbers.Take(Math.Abs(small % 6)).Select(Replica)],
             Attributes = small % 4 == 0 ? Attributes(numbers[0], numbers[1]) : null,
             Watchdogs = small % 3 == 0 && lease > TimeSpan.Zero ? [new("absent", lease), new("away", HeartbeatCodec.MaxDuration)] : [],
@@ -233,7 +238,8 @@ internal static class Packets
         System.Text.Json.JsonSerializer.Serialize(packet.Attributes),
         string.Join(' ', packet.Replicas.Select(entry => Text(entry.Record) + entry.Stored)),
         string.Join(' ', packet.Watchdogs),
-        $"{packet.LongestGrant.Ticks} {packet.LongestStop.Ticks}",
+        $"{packet.LongestGrant.Ticks} {packet.LongestStop.Ticks} {packet.Standstill.Ticks}",
+        string.Join(' ', packet.FenceOrders),
         $"{string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");
 
     private static AttributeEntry Attributes(ulong number, ulong bits)

@@ -41,6 +41,7 @@ internal sealed class PauseDraw(Tale tale, Prng random)
         draw.Begin();
         draw.Pause();
         draw.Pause();
+        draw.Stun();
     }
 
     private void Begin()
@@ -82,6 +83,16 @@ internal sealed class PauseDraw(Tale tale, Prng random)
         tale.Say("expect there: the pause has cost nothing more");
         Say("after 12 s");
         tale.Say("expect there: the pause has cost nothing more");
+    }
+
+    /// <summary>With the default timing, it lasts up to 5 s. VIPs may move, but nobody is fenced.</summary>
+    private void Stun()
+    {
+        Say($"{random.Pick(_nodes)} is stunned for {1 + random.Below(10 * _keepalive)} ms");
+        Say("after 5 s");
+        foreach (var node in _nodes)
+            tale.Say($"expect there: {node} has power");
+        tale.Say("expect there: every group is served");
     }
 
     private void Say(string action) => tale.Say($"there: {action}");

@@ -136,8 +136,16 @@ internal sealed partial class Storm
     private void FenceTrouble()
     {
         var node = Anyone;
+        var duration = UpTo(80);
         _tale.Say($"{node} cannot be fenced");
-        _tale.Later(UpTo(80), $"{node} can be fenced");
+        _tale.Later(duration, $"{node} can be fenced");
+
+        // A draw of its own would change the history of every known seed.
+        var cutOff = List(_cluster.Nodes.Where((_, i) => (duration >> i) % 2 == 0));
+        if (cutOff.Length == 0)
+            return;
+        _tale.Say($"no fence device answers {cutOff}");
+        _tale.Later(duration * 2, $"the fence devices answer {cutOff}");
     }
 
     private void Fail() => _tale.Say($"{Last(AnyGroup.Resources)} fails where it runs");

@@ -119,11 +119,6 @@ internal static class Actions
         known.Add("{percent} % of all starts fail", (s, a) => s.Cluster.Speed = s.Cluster.Speed with { StartFails = new Ratio(Words.Number(a[0]), 100) });
         known.Add("{node} reaches {number} ping groups", (s, a) => s.Tell(a[0], new PingScoreChanged((short)Words.Number(a[1]))));
         known.Add("{node} loses the gateway", (s, a) => s.Tell(a[0], new PingScoreChanged(-1) { QuorumGroupAnswers = false }));
-        known.Add("{node} cannot be fenced", (s, a) => s.Cluster.Troubles.Unfenceable.Add(a[0]));
-        known.Add("{node} can be fenced", (s, a) => s.Cluster.Troubles.Unfenceable.Remove(a[0]));
-        known.Add("fencing takes {time...}", (s, a) => s.Cluster.Troubles.Fencing = Words.Time(a[0]));
-        known.Add("fenced machines stay off", (s, _) => s.Cluster.Troubles.RebootAfter = null);
-        known.Add("fenced machines boot again after {time...}", (s, a) => s.Cluster.Troubles.RebootAfter = Words.Time(a[0]));
 
         known.Add("everything is repaired", (s, _) => s.Repair());
         known.Add("publish: {declaration...}", (s, a) => s.Revise(a[0], []));
@@ -131,10 +126,23 @@ internal static class Actions
         known.Add("revise on {node} alone: {declaration...}", (s, a) => s.Revise(a[1], [a[0]]));
         known.Add("the revision reaches {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].TakeRevision(s.Cluster.Revisions.Count - 1)));
         DiskActions.AddTo(known);
+        AddFenceFaults(known);
         AddHostFaults(known);
         AddPairFaults(known);
         AddPauses(known);
         return known;
+    }
+
+    private static void AddFenceFaults(Vocabulary<Stage> known)
+    {
+        known.Add("{node} cannot be fenced", (s, a) => s.Cluster.Troubles.Unfenceable.Add(a[0]));
+        known.Add("{node} can be fenced", (s, a) => s.Cluster.Troubles.Unfenceable.Remove(a[0]));
+        known.Add("no fence device answers {nodes...}", (s, a) => s.Cluster.Troubles.WithoutDevices.UnionWith(Words.List(a[0])));
+        known.Add("the fence devices answer {nodes...}", (s, a) => s.Cluster.Troubles.WithoutDevices.ExceptWith(Words.List(a[0])));
+        known.Add("{node} distrusts the fence devices", (s, a) => s.Cluster.Troubles.Distrusting.Add(a[0]));
+        known.Add("fencing takes {time...}", (s, a) => s.Cluster.Troubles.Fencing = Words.Time(a[0]));
+        known.Add("fenced machines stay off", (s, _) => s.Cluster.Troubles.RebootAfter = null);
+        known.Add("fenced machines boot again after {time...}", (s, a) => s.Cluster.Troubles.RebootAfter = Words.Time(a[0]));
     }
 
     private static void AddHostFaults(Vocabulary<Stage> known)
@@ -167,6 +175,9 @@ internal static class Actions
             .ForEach(i => s.Cluster.Attributes.Ask(s.Cluster[a[0]], AttributeScope.Permanent, $"more{i}")));
         known.Add("an operator looks after DRBD", (s, _) => s.Cluster.Drbd!.IsLookedAfter = true);
         known.Add("accept the copy on {node}", (s, a) => s.Cluster.Drbd!.Accept(s.Cluster[a[0]]));
+        known.Add("too many clients use {group}", (s, a) => Overload(s, a[0], isOverloaded: true));
+        known.Add("few clients use {group}", (s, a) => Overload(s, a[0], isOverloaded: false));
+        known.Add("the service of {group} hangs on {node}", (s, a) => s.Cluster.Troubles.Hanging.Add((a[1], a[0])));
         known.Add("clients get no answer from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropClients()));
         known.Add("clients get answers from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropsClients = false));
         known.Add("the firewall is reloaded on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReloadFirewall()));
@@ -183,6 +194,7 @@ internal static class Actions
 
     private static void AddPauses(Vocabulary<Stage> known)
     {
+        known.Add("{node} is stunned for {time...}", (s, a) => Stun(s, a[0], Words.Time(a[1])));
         known.Add("the switch stops forwarding", (s, _) => s.Cluster.Pause = new NetworkPause(s.Cluster, dropsCarriers: false));
         known.Add("the switch reboots", (s, _) => s.Cluster.Pause = new NetworkPause(s.Cluster, dropsCarriers: true));
         known.Add("the switch forwards for {nodes...}", (s, a) => Each(a[0], node => s.Cluster.Pause?.EndFor(s.Cluster[node])));
@@ -203,6 +215,24 @@ internal static class Actions
         known.Add("the cables of {node} are back, and forward after {time...}", (s, a) => s.Cluster[a[0]].PlugCables(Words.Time(a[1])));
         known.Add("the cross-over cable loses its carrier on {node}", (s, a) => s.Cluster[a[0]].SetHeartbeatCarrier(false));
         known.Add("the cross-over cable has a carrier on {node}", (s, a) => s.Cluster[a[0]].SetHeartbeatCarrier(true));
+    }
+
+    /// <summary>As in a snapshot of a virtual machine: its agent stands still, and its frames are dropped.</summary>
+    private static void Stun(Stage stage, string node, TimeSpan time)
+    {
+        var others = stage.Cluster.Machines.Select(machine => machine.Name).Where(other => other != node).ToList();
+        stage.AgentOn(node)?.Pause();
+        others.ForEach(other => stage.Cluster.Cut(node, other));
+        stage.Run(time);
+        others.ForEach(other => stage.Cluster.Join(node, other));
+        stage.AgentOn(node)?.Resume();
+    }
+
+    private static void Overload(Stage stage, string group, bool isOverloaded)
+    {
+        stage.Cluster.Troubles.Overloads[group] = isOverloaded;
+        foreach (var machine in stage.Cluster.Machines)
+            machine.Agent?.LoadChanged();
     }
 
     private static void Each(string nodes, Action<string> action)

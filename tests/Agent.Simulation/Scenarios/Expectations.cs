@@ -56,6 +56,7 @@ internal static class Expectations
         known.Add("{node} has no warning", (s, a) => Same("", Warnings(s, a[0])));
         AddChanges(known);
         known.Add("{node} is off", (s, a) => Same("off", s.Cluster[a[0]].Powered ? "on" : "off"));
+        known.Add("{node} has power", (s, a) => Same("on", s.Cluster[a[0]].Powered ? "on" : "off"));
         known.Add("{number} live migrations", (s, a) => Same(a[0], s.Cluster.LiveMigrations.ToString(CultureInfo.InvariantCulture)));
         known.Add("{group} nowhere", (s, a) => Same("", Nodes(s.Runners(a[0]))));
         known.Add("{group} on {nodes...}", (s, a) => Same(a[1], Nodes(s.Runners(a[0]))));

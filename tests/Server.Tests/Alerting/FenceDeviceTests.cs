@@ -5,12 +5,13 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Alerting;
 
-/// <summary>Only the coordinator fences, so a device that works from other nodes does not help.</summary>
+/// <summary>The coordinator tries a fence device first, so a failure there delays every failover.</summary>
 public sealed class FenceDeviceTests
 {
     [Theory]
-    [InlineData("lb1", "lb2", "lb2 would have to fence lb1, but the fence device bmc does not work from there: timed out")]
-    [InlineData("web2", "lb1", "lb1 would have to fence web2, but the fence device bmc does not work from there: timed out")]
+    [InlineData("lb1", "lb2", "Fencing lb1 would be slow: lb2 tries first, and bmc does not work from there: timed out")]
+    [InlineData("web2", "lb1", "Fencing web2 would be slow: lb1 tries first, and bmc does not work from there: timed out")]
+    [InlineData("lb1", "lb2 web1 web2", "lb2 would have to fence lb1, but the fence device bmc does not work from there: timed out")]
     [InlineData("lb1", "web1", null)]
     [InlineData("lb1", "lb1", null)]
     public void A_device_that_fails_on_one_node_is_a_warning_if_that_node_would_use_it(string target, string failsOn, string? message)
@@ -19,7 +20,10 @@ public sealed class FenceDeviceTests
         var topology = Samples.Topology("c") with { FenceDevices = [device] };
         var status = Pictures.Healthy(topology, "lb1").With("lb1", report => report.Serving());
         foreach (var node in topology.Nodes.Select(node => node.Name))
-            status = status.With(node, report => report with { FenceDevices = [new("bmc", node != failsOn, "timed out", report.At)] });
+        {
+            var works = !failsOn.Split(' ').Contains(node);
+            status = status.With(node, report => report with { FenceDevices = [new("bmc", works, "timed out", report.At)] });
+        }
 
         Assert.Equal(message, ClusterView.Of(status).Problems.SingleOrDefault(one => one.Code == ProblemCode.FenceDeviceDown)?.Message);
         Assert.DoesNotContain(ClusterView.Of(status).Problems, HarmBaseline.IsHarm);

@@ -109,6 +109,23 @@ public sealed class PauseTests
         Assert.False(NetworkPause.MayBeReported(events, report.Order));
     }
 
+    [Theory]
+    [InlineData("2 nodes\nquorum as two nodes\ngroup web of 192.0.2.1", "host1 did not run for 5 s. Group web moved from host1 to host2.")]
+    [InlineData("3 nodes\ngroup web of 192.0.2.1", "host1 did not run for 5 s. Group web moved from host1 to host2.")]
+    [InlineData("3 nodes\ngroup web of 192.0.2.1, service httpd", "host1 did not run for 5 s. Group web started again on host1.")]
+    public void The_incident_of_a_stun_names_the_node_and_not_the_network(string cluster, string cause)
+    {
+        var calm = $"A stun.\n{cluster}\nstart\nafter 30 s\n";
+        var history = WatchedHistory.Of(calm + "host1 is stunned for 5 s\nafter 20 s");
+        var topology = new SimulatedCluster(calm).Topology;
+        var status = Pictures.Healthy(topology, "host1") with { At = history.Events[^1].At, Nodes = [] };
+
+        var spans = OutageSpans.WithNewest([], history.AsHeld(topology), status).GroupBy(span => span.KindAndName);
+        var incident = Assert.Single(Incidents.Shared(spans.SelectMany(own => Incidents.Of(own.Key, own, status.At))));
+        Assert.Equal((EventKind.NodeStoodStill, cause), (incident.Cause.Code, incident.Cause.Message));
+        Assert.DoesNotContain(history.Events, e => e.Kind == EventKind.NetworkPaused);
+    }
+
     [Fact]
     public void A_pause_that_has_opened_an_alert_is_not_sent_again()
     {

@@ -39,9 +39,16 @@ public class CorosyncImportTests
                 Pair);
         Assert.Equal(["lan", "ring1"], import.Topology.Paths.Select(p => p.Name));
         Assert.Equal(new NodeAddress("ring1", "fd00::2"), import.Topology.Nodes[1].Addresses[1]);
-        Assert.Equal(8_000, import.Topology.Timing.DeadtimeMs);
+        Assert.Equal(17_600, import.Topology.Timing.DeadtimeMs);
         Assert.DoesNotContain(import.Report.Lines, l => l.Text.Contains("aHVud", StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("", 6_600)]
+    [InlineData("totem {\ntoken: 1000\n}\n", 2_200)]
+    [InlineData("totem {\ntoken: 5000\nconsensus: 20000\n}\n", 25_000)]
+    public void Deadtime_is_the_silence_after_which_Pacemaker_reacts(string totem, int deadtimeMs) =>
+        Assert.Equal(deadtimeMs, Import(ByAddress + totem, Pair).Topology.Timing.DeadtimeMs);
 
     [Fact]
     public void Addresses_that_the_files_lack_are_asked_for()

@@ -19,8 +19,11 @@ public sealed partial class AgentLoop : IEffectHandler
 
     void IEffectHandler.Handle(FenceNode effect)
     {
-        _parts.Fencing.Fence(_topology, effect.Node, refusal =>
-            Post(refusal is null ? new NodeFenced(effect.Node) : new FenceFailed(effect.Node, refusal)));
+        var topology = _topology;
+        var node = effect.Node;
+        _parts.Fencing.Fence(topology, node, refusal => Post(refusal is null
+            ? new NodeFenced(node)
+            : new FenceFailed(node, refusal) { DistrustsDevice = _parts.Fencing.Distrusts(topology, node) }));
     }
 
     void IEffectHandler.Handle(WithdrawFencing effect) => _parts.Fencing.Withdraw(effect.Node);

@@ -46,7 +46,12 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
         try
         {
             var outcome = CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, cancellation).GetAwaiter().GetResult();
-            return new Reading(outcome.Ok, outcome.Detail) { CertificateEnds = outcome.CertificateEnds, IsUnasked = !outcome.Counts };
+            return new Reading(outcome.Ok, outcome.Detail)
+            {
+                CertificateEnds = outcome.CertificateEnds,
+                IsUnasked = !outcome.Counts,
+                IsUnanswered = outcome is { Ok: false, Failure: TestFailure.NoAnswer or TestFailure.Unreachable },
+            };
         }
         catch (OperationCanceledException)
         {

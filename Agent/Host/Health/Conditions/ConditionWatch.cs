@@ -47,6 +47,8 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
     /// <value>Null: no facts are told.</value>
     internal ConditionSignals? Signals { get; init; }
 
+    internal GroupOverloads Overloads { get; init; } = new(runs: _ => false, answersClients: _ => false);
+
     /// <value>By the name of a promotable clone.</value>
     public Func<string, CopyRating> Rating { get; init; } = _ => new(Score: null, []);
 
@@ -73,6 +75,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
             _topology = topology;
             _groups = [.. topology.Groups.Where(group => !group.Disabled && Planner.IsCandidate(topology, group, node))];
             Track(running);
+            Overloads.Follow(topology);
             Signals?.Follow(topology, _tracked, LeaseClock.Now);
             LookAtHost();
             if (!first)
@@ -196,10 +199,10 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
             return;
         Signals?.Sample(LeaseClock.Now);
         var doubts = Doubts(); // before the verdicts, so that a condition that fails meanwhile is in one of them
-        var declared = _tracked.Select(t => ConditionEffect.Of(t.Group, t.Condition, t.Monitor.Verdict));
+        var (declared, marks) = Overloads.Judge(_tracked.Select(t => (t.Group, t.Condition, t.Monitor.Verdict)), LeaseClock.Now);
         var reports = ConditionChanges.Follow(_reports, [.. declared, .. _host], time.GetUtcNow(), events);
         _reports = reports;
-        var sums = Eligibility.Of(_topology!, reports.Concat(doubts));
+        var sums = Eligibility.Of(_topology!, [.. reports, .. doubts, .. marks]);
         if (_told is null || _told.Count != sums.Count || sums.Any(sum => _told.GetValueOrDefault(sum.Key) != sum.Value))
             tell(new ConditionsChanged(_told = sums));
     }

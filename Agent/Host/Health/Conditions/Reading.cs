@@ -6,6 +6,9 @@ namespace ClusterPortal.Agent.Host.Health.Conditions;
 /// <param name="Value">The number in a tracked file; null for other kinds, and for a file that could not be read.</param>
 public sealed record Reading(bool Passes, Sentence Detail, long? Value = null)
 {
+    /// <value>A server has neither refused the check nor answered it.</value>
+    public bool IsUnanswered { get; init; }
+
     /// <value>Null: no server has shown a certificate.</value>
     public DateTimeOffset? CertificateEnds { get; init; }
 

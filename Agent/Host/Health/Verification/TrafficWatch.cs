@@ -14,6 +14,9 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
     /// <summary>In one report, those with a fault first.</summary>
     private const int MostReported = 256;
 
+    /// <summary>Fewer overload no service, and could all stay silent while it hangs.</summary>
+    private const int LeastIdleClients = 8;
+
     private readonly Dictionary<(IPAddress Vip, int Port), PortTraffic> _ports = [];
     private readonly ClientRoutes _routes = new();
     private HashSet<IPAddress> _members = [];
@@ -25,6 +28,9 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
 
     /// <inheritdoc cref="Traffic"/>
     public IReadOnlyList<RouteReport>? Routes { get; private set; }
+
+    /// <value>The groups whose programs answer the clients that are connected to a VIP. Readable from any thread.</value>
+    public IReadOnlyList<string> Answering { get; private set; } = [];
 
     /// <value>The addresses from which this node tests real servers. Those connections are no clients.</value>
     public Func<IReadOnlySet<IPAddress>> OwnAddresses { get; init; } = () => FrozenSet<IPAddress>.Empty;
@@ -57,11 +63,12 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
         foreach (var gone in _ports.Keys.Where(key => !held.ContainsKey(key.Vip)))
             _ports.Remove(gone);
         var own = OwnAddresses();
-        foreach (var one in kernel.Connections(addresses, _balances))
-        {
-            if (!_members.Contains(one.Client.Address) && !own.Contains(one.Client.Address))
-                Note(one, now);
-        }
+        var clients = kernel.Connections(addresses, _balances)
+            .Where(one => !_members.Contains(one.Client.Address) && !own.Contains(one.Client.Address)).ToList();
+        foreach (var one in clients)
+            Note(one, now);
+        var byGroup = clients.ToLookup(one => held[one.Vip.Address].Group, one => one.Response, StringComparer.Ordinal);
+        Answering = [.. byGroup.Where(AreAnswered).Select(group => group.Key)];
 
         List<TrafficReport> traffic = [.. _ports
             .SelectMany(port => port.Value.Report(held[port.Key.Vip], port.Key.Port, now),
@@ -76,13 +83,21 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
     }
 
     /// <summary>A reading has failed, so the last one says nothing about the present.</summary>
-    public void Withdraw() => (Traffic, Routes) = ([], null);
+    public void Withdraw()
+    {
+        Traffic = [];
+        Routes = null;
+        Answering = [];
+    }
 
     public void Forget(TestedVip vip) => _routes.Forget(vip.Address);
 
     public void Dispose() => kernel.Dispose();
 
     private static bool HasFault(TrafficReport port) => port.Stalls || port.LostRoute is not null;
+
+    private static bool AreAnswered(IEnumerable<ServiceResponse> clients) => clients.Contains(ServiceResponse.Answering)
+        || (!clients.Contains(ServiceResponse.Overdue) && clients.Count(one => one == ServiceResponse.Idle) >= LeastIdleClients);
 
     private List<ServerTraffic> Servers(Instant now) =>
     [

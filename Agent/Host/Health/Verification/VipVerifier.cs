@@ -56,6 +56,9 @@ internal sealed partial class VipVerifier : IDisposable
 
     private bool IsAlive => LeaseClock.Now.Ticks - Volatile.Read(ref _publishedAt) < LongestPause.Ticks;
 
+    /// <summary>The clients that are connected to the group's VIPs on this node get answers. Safe from any thread.</summary>
+    public bool AnswersClients(string group) => IsAlive && Clients?.Answering.Contains(group, StringComparer.Ordinal) == true;
+
     public NodeReport AddTo(NodeReport report) => IsAlive
         ? report with { Observations = _reports, Traffic = Clients?.Traffic is [_, ..] seen ? seen : null, Routes = Clients?.Routes }
         : report with { Observations = [] };

@@ -40,6 +40,10 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     /// <summary>Ends the delay and the retries of the current request, unless a device has already switched something off.</summary>
     public void Withdraw(string node) => _underWay.GetValueOrDefault(node)?.Withdraw();
 
+    /// <summary>One of the node's devices has called it off while it ran.</summary>
+    public bool Distrusts(ClusterTopology topology, string node) =>
+        FencePlan.Levels(topology, node).SelectMany(level => level).Any(device => Doubts?.Of(device, node) is not null);
+
     public void Dispose()
     {
         _end.Cancel();

@@ -1,6 +1,7 @@
-namespace ClusterPortal.Agent.Core.Fencing;
+namespace ClusterPortal.Agent.Core.Model;
 
-internal enum FenceReason
+/// <summary>The numbers are those of the wire format.</summary>
+public enum FenceReason
 {
     Operator,
     StopFailed,
