@@ -76,12 +76,13 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
     private IEnumerable<string> OfRollback(Caveats caveats, IReadOnlyList<Impact> impacts, CancellationToken cancellationToken)
     {
         var stopped = impacts.Where(impact => impact.Effect == ImpactEffect.Stop).Select(impact => impact.Group).ToList();
+        if (stopped.Count == 0 || action is not null || !delta.ChangesCluster)
+            return [];
         var view = ClusterView.Of(status);
         var isWhole = view.Problems.Count == 0 && delta.Before.Groups.All(group => group.Unmanaged != true)
             && delta.Before.Nodes.All(node => !node.Maintenance && view.IsReporting(node.Name));
         // The agent of a removed node ends, so no prediction can bring it back.
-        if (stopped.Count == 0 || isWhole || action is not null || !delta.ChangesCluster
-            || delta.Before.Nodes.Any(old => delta.After.Nodes.All(node => node.Name != old.Name)))
+        if (isWhole || delta.Before.Nodes.Any(old => delta.After.Nodes.All(node => node.Name != old.Name)))
             return [];
         var rollback = Start(joining: [], cancellationToken).Rollback(WithoutDelays(delta.After), Hosts(TimeSpan.Zero));
         return rollback.IsWhole ? caveats.OfRollback(rollback, stopped).Take(ProblemLimits.Most) : [];

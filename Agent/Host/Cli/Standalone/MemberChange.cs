@@ -119,7 +119,8 @@ internal sealed class MemberChange
         if (!watch.IsTrial && !new ServiceWatch(before, plan, next.Number).IsNeeded)
             return null;
         var start = RolloutStart.Of(next, _held.Topology, before.Status, plan, action: null);
-        return new(watch.State, start with { IsFinal = watch.IsFinal, IsTrial = watch.IsTrial }, watch.Time)
+        var deputies = RolloutDeputy.Candidates(Before, Draft);
+        return new(watch.State, start with { IsFinal = watch.IsFinal, IsTrial = watch.IsTrial }, deputies, watch.Time)
         {
             MayCutOff = new TopologyDelta(_held.Topology, Draft).Readdressed().Any(before.IsReporting),
         };

@@ -14,7 +14,7 @@ internal static class TopologyInput
     public static AppliedFile Read(TopologyFile file)
     {
         var (path, text) = (file.Path, file.Text);
-        if (ResolvedTopology.WithSecrets(file) is { HasSecrets: true } resolved)
+        if (SecretReference.MayBeIn(text) && ResolvedTopology.WithSecrets(file) is { HasSecrets: true } resolved)
             text = resolved.Problems is [] ? resolved.Json : throw Invalid(path, resolved.Problems);
         try
         {

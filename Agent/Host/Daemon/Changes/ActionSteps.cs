@@ -74,8 +74,9 @@ internal sealed class ActionSteps(string state, string node, HostedAction action
         var next = commit.Sign(draft);
         var status = commit.Status();
         var plan = action.Plan is null ? null : JsonSerializer.Deserialize(action.Plan, ContractJson.Default.TopologyPlan);
+        var deputies = RolloutDeputy.Candidates(status, draft);
         var rollout = plan is not null && new ServiceWatch(ClusterView.Of(status), plan, next.Number).IsNeeded
-            ? new RolloutFollower(directory, RolloutStart.Of(next, held.Topology, status, plan, action.Request), time)
+            ? new RolloutFollower(directory, RolloutStart.Of(next, held.Topology, status, plan, action.Request), deputies, time)
             : null;
         rollout?.Start();
         commit.Commit(next, draft);

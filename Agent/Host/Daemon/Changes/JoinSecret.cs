@@ -10,6 +10,9 @@ namespace ClusterPortal.Agent.Host.Daemon.Changes;
 /// <param name="signingKey">PKCS #8.</param>
 internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelope revision)
 {
+    /// <summary>A command compares its draft several times and then signs it. A large one has megabytes.</summary>
+    private (ClusterTopology Topology, string Document)? _draft;
+
     public KeyRing Keys => keys;
 
     public RevisionEnvelope Revision => revision;
@@ -54,7 +57,7 @@ internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelo
         return new(key, ring, held);
     }
 
-    public bool Differs(ClusterTopology draft) => CanonicalJson.Write(draft) != CanonicalDocument;
+    public bool Differs(ClusterTopology draft) => DocumentOf(draft) != CanonicalDocument;
 
     public string Write() => JoinSecretText.Write(signingKey, keys, revision);
 
@@ -64,7 +67,7 @@ internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelo
     {
         using var key = ECDsa.Create();
         key.ImportPkcs8PrivateKey(signingKey, out _);
-        return RevisionSigning.Sign(revision.ClusterId, number, revision.Hash, CanonicalJson.Write(topology), key);
+        return RevisionSigning.Sign(revision.ClusterId, number, revision.Hash, DocumentOf(topology), key);
     }
 
     public void Install(StateDirectory state, string node, bool standby = false)
@@ -89,5 +92,12 @@ internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelo
             state.WriteKeyRing(keys);
             state.WriteRevision(revision);
         });
+    }
+
+    private string DocumentOf(ClusterTopology draft)
+    {
+        if (!ReferenceEquals(_draft?.Topology, draft))
+            _draft = (draft, CanonicalJson.Write(draft));
+        return _draft!.Value.Document;
     }
 }

@@ -13,16 +13,21 @@ internal sealed class RolloutDeputy(Members members, string driver, string self,
 {
     private static readonly TimeSpan AskEvery = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The members that report before a change, and that it keeps.</summary>
+    public static List<string> Candidates(ClusterStatus before, ClusterTopology changed)
+    {
+        var reporting = before.Nodes.Where(node => node.Connected).Select(node => node.Name);
+        return [.. changed.Nodes.Select(node => node.Name).Intersect(reporting, StringComparer.Ordinal)];
+    }
+
     /// <summary>Gives the rollout to the first other member that takes it. One that is too large for the relay has no deputy.</summary>
-    /// <param name="json">The same start, as the driver has got it.</param>
-    public static void Appoint(Members members, string driver, RolloutStart start, string json)
+    /// <param name="json">The <see cref="RolloutStart"/>, as the driver has got it.</param>
+    public static void Appoint(Members members, string driver, IEnumerable<string> candidates, string hash, string json)
     {
         if (json.Length > RelayAnswer.LongestJson)
             return;
-        var staying = CanonicalJson.ReadStored(start.Changed!).Nodes.Select(node => node.Name).Where(node => node != driver);
-        var reporting = start.ReadStatus().Nodes.Where(node => node.Connected).Select(node => node.Name);
-        var command = new AgentCommand(Guid.Empty, RolloutDriver.Verb, Target: start.Hash) { Peers = [driver], Rollout = json };
-        foreach (var node in staying.Intersect(reporting, StringComparer.Ordinal))
+        var command = new AgentCommand(Guid.Empty, RolloutDriver.Verb, Target: hash) { Peers = [driver], Rollout = json };
+        foreach (var node in candidates.Where(node => node != driver))
         {
             // A member that does not answer may have taken it all the same, and would hold up the commit again.
             if (members.Ask(node, command) is not { Ok: false })

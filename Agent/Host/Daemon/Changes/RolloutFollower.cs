@@ -10,7 +10,8 @@ using ClusterPortal.Shared.Status;
 namespace ClusterPortal.Agent.Host.Daemon.Changes;
 
 /// <summary>Has the local agent run the rollout of a revision, and reads its verdict.</summary>
-internal sealed class RolloutFollower(StateDirectory state, RolloutStart start, TimeProvider time)
+/// <param name="deputies">The members that may be asked to follow it too.</param>
+internal sealed class RolloutFollower(StateDirectory state, RolloutStart start, IReadOnlyList<string> deputies, TimeProvider time)
 {
     private const string CutOff =
         "A member has not answered since the heartbeat paths changed, which risks split-brain. Check the firewalls.";
@@ -31,7 +32,7 @@ internal sealed class RolloutFollower(StateDirectory state, RolloutStart start, 
         var json = NestedJson.Text(start, RolloutJson.Default.RolloutStart);
         if (!TryAsk(_request with { Step = RolloutDriver.StartStep, Command = json }))
             throw new AgentException("Nothing was changed, because this node's agent did not begin to watch the change. Try again.");
-        RolloutDeputy.Appoint(Members.ThroughAgent(state.Path), state.ReadIdentity()!.Node, start, json);
+        RolloutDeputy.Appoint(Members.ThroughAgent(state.Path), state.ReadIdentity()!.Node, deputies, start.Hash, json);
     }
 
     public ServiceVerdict Look()
