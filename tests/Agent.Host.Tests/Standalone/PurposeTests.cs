@@ -61,7 +61,7 @@ public sealed class PurposeTests : IDisposable
         Pair.Command(1, "maintenance a");
         Assert.Contains("a is in maintenance, so vip still runs there", Pair.Command(1, "stop vip", exitCode: 1));
         Assert.Matches("(?s)Degraded.*vip was told to stop", Pair.Command(2, "status"));
-        var renaming = Pair.Command(1, "edit --set /groups/vip/name=web --set /groups/web/disabled=false", exitCode: 7);
+        var renaming = Pair.Command(1, "edit --set /groups/vip/disabled=false --set /groups/vip/name=web", exitCode: 7);
         Assert.Contains("An edit or stop of vip still waits on a", renaming);
 
         Assert.DoesNotContain("another host", Pair.Command(2, "start vip"));
