@@ -51,7 +51,7 @@ internal sealed class CommitPolicy(string node)
     }
 
     /// <param name="patience">How long commits wait for a standby. Null: for ever, and the administrator owns the setting.</param>
-    /// <param name="mayNeedSuccessor">It has lost its VIP or its disk, so a standby may have to take over. A mark would forbid that.</param>
+    /// <param name="mayNeedSuccessor">Without its VIP or its disk, a standby may have to take over. A mark would forbid that.</param>
     public CommitDecision OfPrimary(CopyComparison copies, CopyReading own, TimeSpan? patience, bool mayNeedSuccessor, Instant now)
     {
         _standbys.Take(own, copies.Nodes, now);

@@ -35,7 +35,7 @@ internal sealed class DiskStall
         LastReading = reading ?? LastReading;
     }
 
-    /// <summary>Storage that all nodes share does not come back for all in the same second, so the standby's must work for a while.</summary>
+    /// <summary>Shared storage does not come back for all nodes at once, so the standby's disk must work for a while.</summary>
     /// <param name="timeout">Of the primary's monitor.</param>
     public bool CallsForFailover(TimeSpan timeout) => IsLasting && _takenAt - _since >= timeout
         && _otherDiskWorksSince != Instant.Never && _takenAt - _otherDiskWorksSince >= timeout / 2;

@@ -120,7 +120,7 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         return stop;
     }
 
-    /// <summary>Every action of the OCF agent would wait for the disk until its timeout. If the kill fails too, only fencing helps.</summary>
+    /// <summary>Each action of the OCF agent would wait for the disk until its timeout. If the kill fails, only fencing helps.</summary>
     private async Routine<ActionResult> Abandon()
     {
         copy.OnRoleDoubted();

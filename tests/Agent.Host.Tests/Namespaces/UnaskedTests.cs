@@ -61,10 +61,10 @@ public sealed class UnaskedTests
 
             File.WriteAllText(hangs, "");
             cluster.WaitForStatus(1, "its VIP answers, but it cannot be monitored");
-            Assert.Null(cluster.Report(1).ResourceFailures);
+            Assert.Null(ReportOf(cluster).ResourceFailures);
 
             Tool.Signal(server, "STOP");
-            cluster.Until(() => cluster.Report(1).ResourceFailures is [_], "a server that hangs does not fail");
+            cluster.Until(() => ReportOf(cluster).ResourceFailures is [_], "a server that hangs does not fail");
         }
         finally
         {
@@ -104,7 +104,7 @@ public sealed class UnaskedTests
 
             File.WriteAllText(hangs, "");
             cluster.WaitForStatus(1, "it cannot be monitored: systemd does not answer");
-            cluster.Until(() => cluster.Report(1).Conditions.Any(one => one is { Name: "active", State: ConditionState.Passing }
+            cluster.Until(() => ReportOf(cluster).Conditions.Any(one => one is { Name: "active", State: ConditionState.Passing }
                 && one.Detail.Contains("systemd does not answer", StringComparison.Ordinal)), "the condition does not say why");
             Assert.Equal(before, Disruptions(cluster));
 
@@ -142,25 +142,25 @@ public sealed class UnaskedTests
         cluster.Start([new Group { Name = "g", Resources = resources, Conditions = conditions }],
             topology => topology with { VirtualServices = [balanced] }, ["env", "CLUSTERPORTAL_SIMULATE_IPVS=1"]);
         cluster.WaitForOwner(1);
-        cluster.Until(() => cluster.Report(1).Checks is [{ State: CheckState.Up }], "the real server is not up");
+        cluster.Until(() => ReportOf(cluster).Checks is [{ State: CheckState.Up }], "the real server is not up");
         var before = Disruptions(cluster);
 
         limit.Add(cluster[1].Id);
         limit.Allow(scriptsStart ? cluster[1].Threads.Count + 4 : 1);
         cluster.WaitForStatus(1, "can start no process");
-        cluster.Until(() => cluster.Report(1).Resources is [{ State: GroupState.Started, Impaired: true } one]
+        cluster.Until(() => ReportOf(cluster).Resources is [{ State: GroupState.Started, Impaired: true } one]
             && one.Detail == "it cannot be monitored: this machine can start no process", "the resource is not shown as unmonitored");
         cluster.Until(() => limit.Refusals > 100, "the agent does not try again");
-        Assert.Contains(NodeWarning.CannotFork, cluster.Report(1).Warnings);
-        Assert.Equal(CheckState.Up, cluster.Report(1).Checks.Single().State);
+        Assert.Contains(NodeWarning.CannotFork, ReportOf(cluster).Warnings);
+        Assert.Equal(CheckState.Up, ReportOf(cluster).Checks.Single().State);
         Assert.Equal(1, cluster.Owner);
 
         limit.Lift();
-        cluster.Until(() => cluster.Report(1) is { Resources: [{ Impaired: null }] } report
+        cluster.Until(() => ReportOf(cluster) is { Resources: [{ Impaired: null }] } report
             && !report.Warnings.Contains(NodeWarning.CannotFork), "the warning stays");
         Assert.Equal(before, Disruptions(cluster));
         File.Delete(runs);
-        cluster.Until(() => cluster.Report(1).ResourceFailures is [_], "the monitor finds no failure afterwards");
+        cluster.Until(() => ReportOf(cluster).ResourceFailures is [_], "the monitor finds no failure afterwards");
     }
 
     private static CommandResource Service(string runs, string monitor)
@@ -174,6 +174,14 @@ public sealed class UnaskedTests
             Monitor = ["sh", "-c", $"{isHere} || exit 3; {monitor}"],
             MonitorIntervalMs = 500,
         };
+    }
+
+    /// <summary>On a busy machine, an agent's first report can outlast the control socket's timeout.</summary>
+    private static NodeReport ReportOf(VipCluster cluster)
+    {
+        NodeReport? report = null;
+        cluster.Until(() => (report = cluster.TryReport(1)) is not null, "host 1 gives no report");
+        return report!;
     }
 
     private static List<string> Disruptions(VipCluster cluster) =>

@@ -104,8 +104,8 @@ internal sealed class SimulatedDatabase
     }
 
     private IEnumerable<SimulatedServer> InReachOf(SimulatedServer primary) => Servers.Where(one =>
-        one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false, Hangs: false } && primary is { IsCutOff: false, Hangs: false }
-        && one.Identifier == primary.Identifier
+        one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false, Hangs: false }
+        && primary is { IsCutOff: false, Hangs: false } && one.Identifier == primary.Identifier
         && one.Machine.Link == LinkState.Up && _cluster.Network.Open(one.Machine.Index, primary.Machine.Index)
         && _cluster.Network.Open(primary.Machine.Index, one.Machine.Index));
 

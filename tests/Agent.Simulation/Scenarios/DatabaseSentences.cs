@@ -64,8 +64,7 @@ internal static class DatabaseSentences
         });
         known.Add("the database of {node} warns {words...}", (s, a) => Await(s, "30 s",
             () => On(s, a[0]).Machine.Copy!.Core.Status.Warnings.Any(one => one.Contains(a[1], StringComparison.Ordinal)), () => { }));
-        known.Add("the monitor of {node} says {words...}", (s, a) => Await(s, "30 s", () =>
-            On(s, a[0]).Machine.Copy!.Words.Values.Any(word => word.Detail.ToString().Contains(a[1], StringComparison.Ordinal)), () => { }));
+        known.Add("the monitor of {node} says {words...}", (s, a) => Await(s, "30 s", () => Says(On(s, a[0]), a[1]), () => { }));
         known.Add("no database stops for {time...}", (s, a) => NoneStops(s, Words.Time(a[0])));
         known.Add("the database of {node} has no warning", (s, a) =>
             Await(s, "0 s", () => !On(s, a[0]).Machine.Copy!.Core.Status.Warnings.Any(), () => { }));
@@ -112,6 +111,9 @@ internal static class DatabaseSentences
                 throw new InvariantException($"the database of {server.Machine.Name} is no longer an asynchronous primary");
         }
     }
+
+    private static bool Says(SimulatedServer server, string part) =>
+        server.Machine.Copy!.Words.Values.Any(word => word.Detail.ToString().Contains(part, StringComparison.Ordinal));
 
     private static void NoneStops(Stage stage, TimeSpan time)
     {

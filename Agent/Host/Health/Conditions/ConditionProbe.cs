@@ -113,8 +113,10 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
     {
         var reading = _stuck is { IsCompleted: false } stuck ? stuck : Threads.Call("condition", () => Guarded(read));
         _stuck = reading.Wait(condition.Timeout) ? null : reading;
-        return _stuck is null ? reading.Result
-            : new Reading(Passes: false, $"no result within {condition.Timeout.TotalMilliseconds:0} ms") { IsUnasked = ThreadKeeper.IsShort };
+        if (_stuck is null)
+            return reading.Result;
+        var late = new Reading(Passes: false, $"no result within {condition.Timeout.TotalMilliseconds:0} ms");
+        return late with { IsUnasked = ThreadKeeper.IsShort };
     }
 
     private static Reading Guarded(Func<Reading> read)
