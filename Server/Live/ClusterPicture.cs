@@ -182,7 +182,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     }
 
     private static bool IsOwnerGone(FailoverStory story) =>
-        story.Cause == OrderCause.NodeLost || (story.Cause == EventKind.QuorumLost && story.From != story.To);
+        story.Cause == OrderCause.NodeLost || (story.Cause is EventKind.QuorumLost or EventKind.NodeStoodStill && story.From != story.To);
 
     private bool IsConnected(string node) => ConnectedNodes.Contains(node) || ConnectedElsewhere.Contains(node);
 

@@ -18,7 +18,9 @@ public sealed record FailoverStory
     /// <value>The node that takes it over; null: none yet.</value>
     public string? To { get; init; }
 
-    /// <value>Why it moved: <see cref="OrderCause"/>, lease-lost, quorum-lost, restart, shutdown, or watched for other software.</value>
+    /// <value>
+    /// Why it moved: <see cref="OrderCause"/>, lease-lost, quorum-lost, node-stood-still, restart, shutdown, or watched for other software.
+    /// </value>
     public required string Cause { get; init; }
 
     /// <value>With the cause condition: the one that had failed on the former owner. Null: none is known.</value>

@@ -23,7 +23,7 @@ public sealed record MoveView(string Group, string From, string? To, string Caus
 
     public static bool IsFault(string cause) =>
         cause is OrderCause.NodeLost or OrderCause.ResourceFailed or OrderCause.Condition or EventKind.LeaseLost or EventKind.QuorumLost
-            or OrderCause.Watched;
+            or EventKind.NodeStoodStill or OrderCause.Watched;
 
     /// <summary>A move of watched software is known only once it has ended.</summary>
     internal static List<MoveView> Of(ClusterView view) => view.IsObserved ? [] :

@@ -51,7 +51,7 @@ internal static class MemberFailovers
         if (arrival is null && !outage.Lasts)
             return null;
         var cause = OrderedCause(group, outage, arrival, orders) ?? CauseByFacts(outage);
-        var story = outage.AsFailover(group, outage.FirstOrder, arrival?.Key.Node, cause);
+        var story = Standstill.Explain(outage.AsFailover(group, outage.FirstOrder, arrival?.Key.Node, cause), outage.FirstOrder, events);
         var earlier = events.Where(e => arrival is null || e.Order <= arrival.Order).OrderBy(e => e.Order);
         return story.WithCondition(story.ConditionFailureAmong(earlier));
     }

@@ -9,7 +9,7 @@ public static class IncidentWords
 {
     public static string CauseName(this IStringLocalizer words, OutageCause cause) => cause switch
     {
-        { Code: EventKind.NodeStoodStill } => words.Say("Incident_Standstill"),
+        { Code: EventKind.NodeStoodStill } => words.Word("Cause", cause.Code),
         { MoveCause: { } move } => words.Word("Cause", move),
         { Code: ProblemCode.ServiceDead } => words.Say("Incident_NoServer"),
         { Code: ProblemCode.ServerDown } => words.Say("Incident_ServerDown"),

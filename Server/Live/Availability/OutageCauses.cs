@@ -14,30 +14,15 @@ internal static class OutageCauses
     /// <summary>A real server's check fails within this time of a probe's gap that it has caused.</summary>
     private const long CheckMicroseconds = 3_000_000;
 
-    /// <summary>A node that has stood still tells its facts at once when it runs again.</summary>
-    private const long WakingMicroseconds = 2_000_000;
-
     /// <param name="move">Null: no group has moved or restarted.</param>
     public static OutageCause Of(RecordedOutage outage, Arrival? move, string group, IReadOnlyList<ClusterEvent> history)
     {
-        if (move?.Pause is not null || StandstillOf(outage, history) is not { } standstill)
+        var loss = outage.Facts.FirstOrDefault(fact => fact is { Key.Signal: Signal.Holds, Value: not SignalValue.Good });
+        if (loss is null || move?.Pause is not null || Standstill.Around(loss.Key.Node, loss.Order, history) is not { } standstill)
             return AsSeenFromOutside(outage, move, group, history);
-        var seconds = (long)Math.Max(1, Math.Round((standstill.Number("durationMs") ?? 0) / 1_000));
-        var told = Sentence.Text($"{standstill.Node} did not run for {seconds} s.");
-        var moved = move is null ? null : Of(move.Story);
-        return new(EventKind.NodeStoodStill, moved is null ? told : Sentence.Text(Paragraph.Of([told, moved.Message])))
-        {
-            MoveCause = moved?.MoveCause,
-        };
-    }
-
-    /// <summary>The word of a node that ceased to hold the group because it did not run. It replaces what the others have guessed.</summary>
-    private static ClusterEvent? StandstillOf(RecordedOutage outage, IReadOnlyList<ClusterEvent> history)
-    {
-        if (outage.Facts.FirstOrDefault(fact => fact is { Key.Signal: Signal.Holds, Value: not SignalValue.Good }) is not { } loss)
-            return null;
-        return history.LastOrDefault(e => e.Kind == EventKind.NodeStoodStill && e.Node == loss.Key.Node
-            && loss.Order > e.Order - (e.Number("durationMs") * 1_000) && loss.Order < e.Order + WakingMicroseconds);
+        var told = Sentence.Text(standstill.Describe());
+        var message = move is null ? told : Sentence.Text(Paragraph.Of([told, Of(move.Story).Message]));
+        return new(EventKind.NodeStoodStill, message) { MoveCause = move?.Story.Cause };
     }
 
     private static OutageCause AsSeenFromOutside(RecordedOutage outage, Arrival? move, string group, IReadOnlyList<ClusterEvent> history)

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live.Failovers;
@@ -36,7 +37,7 @@ internal static class FailoverStories
 
     public static FailoverStory Tell(Scene scene, MoveDowntimes downtimes, long now)
     {
-        var story = downtimes.AddTo(Tell(scene, now), scene);
+        var story = Standstill.Explain(downtimes.AddTo(Tell(scene, now), scene), scene.First.Order, scene.History);
         var awaitsFacts = story.DowntimeMs is null && Math.Abs(now - (scene.Started?.Order ?? 0)) < FactsMicroseconds
             && scene.End == scene.History.Count && downtimes.MayFollow(scene);
         return awaitsFacts ? story with { Finished = false } : story;

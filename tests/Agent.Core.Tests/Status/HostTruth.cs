@@ -138,6 +138,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
 
     private bool HasFailingCondition(Machine machine, string group) => machine.Conditions.GetValueOrDefault(group).RulesOut
         || machine.Link != Execution.LinkState.Up
+        || cluster.Troubles.Hanging.Contains((machine.Name, group))
         || Declared(group).Resources.Any(r => r is IpResource { Interface: { } name } && name == cluster.Troubles.MissingInterface)
         || machine.PromotionReports.Any(c => c.Group == group && c.State == ConditionState.Failing);
 

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.History;
 using ClusterPortal.Client.Model.Live;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Server.Alerts;
@@ -124,6 +125,8 @@ public sealed class PauseTests
         var incident = Assert.Single(Incidents.Shared(spans.SelectMany(own => Incidents.Of(own.Key, own, status.At))));
         Assert.Equal((EventKind.NodeStoodStill, cause), (incident.Cause.Code, incident.Cause.Message));
         Assert.DoesNotContain(history.Events, e => e.Kind == EventKind.NetworkPaused);
+        Assert.Equal(EventKind.NodeStoodStill, history.AsHeld(topology).Failovers(most: 20, status.At)[0].Cause);
+        Assert.Equal(EventKind.NodeStoodStill, MemberFailovers.Of([.. history.Events, .. history.Facts], topology)[0].Cause);
     }
 
     [Fact]
