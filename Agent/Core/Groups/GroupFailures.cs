@@ -84,6 +84,9 @@ internal sealed class GroupFailures(
             if (report.FailCount == 0 || groups.Find(report.Group) is not { } group)
                 continue;
             group.Failures.Restore(report.FailCount, report.FailedResource, step.Now);
+            var failed = group.Declared?.Resources.FirstOrDefault(resource => resource.Name == report.FailedResource);
+            if (self.StandbyRequested && failed is { OnFail: FailureAction.Standby })
+                self.StandbyCause = failed;
             step.Changed = true;
         }
     }

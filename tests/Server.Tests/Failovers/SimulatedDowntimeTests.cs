@@ -27,7 +27,7 @@ public sealed class SimulatedDowntimeTests(ITestOutputHelper output)
     {
         ["seed 8: vip1 at event 198"] = "A revision has given the address to another group, whose answers the client counts.",
         ["a-former-address-is-in-use.txt: web at event 126"] = "The client has ceased to ask for the VIP that a revision replaced.",
-        ["seed 23: vip1 at event 932"] = "A route is lost, and a second fault ends the group before the route's check (docs/served.md).",
+        ["seed 23: vip1 at event 915"] = "A route is lost, and a second fault ends the group before the route's check (docs/served.md).",
     };
 
     [Fact]

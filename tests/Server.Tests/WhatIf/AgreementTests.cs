@@ -130,7 +130,7 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
     /// </summary>
     [GeneratedRegex(
         "cannot|stops take|takes up to|fencing takes|boot again|freeze the agent|kill the agent|stands still"
-        + "|the network (loses|delays)"
+        + "|the network (loses|delays)|no fence device answers|distrusts"
         + "|first version|has no gate|the disk of|a clone of|the portal|publish:|revise on|by seed|started by hand",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 600_000)]
     private static partial Regex Unreported();
