@@ -66,9 +66,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var (echoes, grants) = Fresh();
         var groups = Groups();
         var orders = Orders(groups);
-        if (!_nodes.AllUsed) // before the additions, which an older agent passes over
-            _reader.Refuse(HeartbeatCodec.Malformed);
-        var additions = AdditionsCodec.Read(ref _reader, ref _nodes, groups);
+        var additions = ReadAdditions(groups);
         return new Heartbeat
         {
             Sender = _nodes[0],
@@ -109,6 +107,14 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Watchdogs = additions.Watchdogs,
             UnknownNodes = _nodes.Unknown,
         };
+    }
+
+    /// <summary>The body alone must use the whole table of nodes, because an older agent passes over the additions.</summary>
+    private Additions ReadAdditions(List<GroupEntry> groups)
+    {
+        if (!_nodes.AllUsed)
+            _reader.Refuse(HeartbeatCodec.Malformed);
+        return AdditionsCodec.Read(ref _reader, ref _nodes, groups);
     }
 
     private View ViewOtherThan(View accepted)

@@ -51,19 +51,19 @@ public sealed class OverloadTests : IDisposable
     public OverloadTests() => File.WriteAllText(_hosts.PathOf("crowd.py"), Crowd);
 
     [RootFact]
-    public void An_overload_moves_the_vip_at_most_once_and_the_status_says_why()
+    public async Task An_overload_moves_the_vip_at_most_once_and_the_status_says_why()
     {
         StartPair();
 
         var crowd = Task.Run(() => RunCrowd(seconds: 20, "patient"));
         _hosts.Until(() => _hosts.Network.Hosts.Any(KeepsOverload), "no node says that it keeps the overloaded VIP");
 
-        Assert.InRange(crowd.Result.Length, 1, 2);
+        Assert.InRange((await crowd).Length, 1, 2);
         _hosts.Until(() => _hosts.Network.Hosts.All(host => Check(host)?.State == ConditionState.Passing), "a check does not recover");
     }
 
     [RootFact]
-    public void A_service_that_hangs_under_its_overload_still_fails_over()
+    public async Task A_service_that_hangs_under_its_overload_still_fails_over()
     {
         StartPair();
         var crowd = Task.Run(() => RunCrowd(seconds: 25, "impatient"));
@@ -73,7 +73,7 @@ public sealed class OverloadTests : IDisposable
         _hosts.Run(owner, $"kill -STOP $(cat {_hosts.Here}/haproxy.pid)");
 
         _hosts.WaitForOwner(3 - owner);
-        Assert.Equal($"lb{3 - owner}", crowd.Result[^1]);
+        Assert.Equal($"lb{3 - owner}", (await crowd)[^1]);
     }
 
     public void Dispose() => _hosts.Dispose();
