@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
 
-/// <summary>The check of a service that too many clients use, or that hangs. It fails at the second look, and passes at the first.</summary>
+/// <summary>The check of a service that too many clients use, or that hangs. It fails at the second look.</summary>
 public sealed partial class AgentProcess
 {
     private readonly Dictionary<string, (OverloadRule Rule, int Misses)> _overloads = new(StringComparer.Ordinal);

@@ -7,7 +7,8 @@ internal static class Downtime
 {
     /// <summary>The group was down before the cluster decided to move it.</summary>
     public static bool IsFault(string cause) =>
-        cause is OrderCause.NodeLost or OrderCause.ResourceFailed or EventKind.LeaseLost or EventKind.QuorumLost or EventKind.NodeStoodStill;
+        cause is OrderCause.NodeLost or OrderCause.ResourceFailed or EventKind.LeaseLost or EventKind.QuorumLost
+            or EventKind.NodeStoodStill;
 
     public static bool IsPlanned(string? cause) => cause is OrderCause.Move or OrderCause.Standby or OrderCause.Failback
         or OrderCause.Constraint or OrderCause.Topology or OperationKind.Restart;
