@@ -32,7 +32,7 @@ internal sealed class Standstills(StepContext step, ClusterConfig cluster)
             return;
 
         // It began somewhere between the last step and the missed deadline.
-        var length = (sinceLastStep + late) / 2;
+        var length = late < sinceLastStep ? (sinceLastStep + late) / 2 : sinceLastStep;
         _length = length < LongestTold ? length : LongestTold;
         _endedAt = step.Now;
         step.Emit(EventKind.NodeStoodStill, EventSeverity.Warning, ("durationMs", EventField.Ms(length)));
