@@ -16,8 +16,8 @@ public sealed class TrafficReaderTests
         using var waiting = new TcpClient(AddressFamily.InterNetwork);
         waiting.Connect((IPEndPoint)server.LocalEndpoint);
         using var silent = server.AcceptSocket();
-        Assert.Equal(new(Assert.IsType<IPEndPoint>(server.LocalEndpoint), (IPEndPoint)silent.RemoteEndPoint!, ConnectionProgress.Idle),
-            Assert.Single(reader.Connections(vips, balanced: false)));
+        var idle = new ClientConnection((IPEndPoint)server.LocalEndpoint, (IPEndPoint)silent.RemoteEndPoint!, ConnectionProgress.Idle);
+        Assert.Equal(idle with { Response = ServiceResponse.Idle }, Assert.Single(reader.Connections(vips, balanced: false)));
 
         Wait.Until(() =>
         {
@@ -25,6 +25,28 @@ public sealed class TrafficReaderTests
             return reader.Connections(vips, balanced: false)
                 .Any(one => one is { IsNew: true, Progress: ConnectionProgress.Completed, Delivered: 5_000 or 5_001 });
         }, "an ended connection is reported");
+    }
+
+    [Fact]
+    public void The_kernel_tells_whether_a_program_has_accepted_a_client_and_answers_it()
+    {
+        HashSet<IPAddress> vips = [IPAddress.Parse("127.0.0.64")];
+        using var server = new TcpListener(vips.Single(), 0);
+        using var reader = new LinuxTrafficReader();
+        server.Start();
+        using var client = new TcpClient(AddressFamily.InterNetwork);
+        client.Connect((IPEndPoint)server.LocalEndpoint);
+        client.GetStream().WriteByte(1);
+        Assert.Equal(ServiceResponse.None, Response());
+
+        using var accepted = server.AcceptSocket();
+        Wait.Until(() => Response() == ServiceResponse.Overdue, "the request is overdue");
+        Wait.Until(() => accepted.Send(new byte[1]) == 1 && Response() == ServiceResponse.Answering, "the answer is seen");
+        Wait.Until(() => Response() == ServiceResponse.Idle, "the answered client is idle");
+        client.GetStream().WriteByte(2);
+        Wait.Until(() => Response() == ServiceResponse.Overdue, "the next request is overdue");
+
+        ServiceResponse Response() => Assert.Single(reader.Connections(vips, balanced: false)).Response;
     }
 
     [Fact]

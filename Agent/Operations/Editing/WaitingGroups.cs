@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;

@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Operations.WhatIf;
+namespace ClusterPortal.Agent.Operations.Editing;
 
 /// <summary>A group's resources as its owner runs them: perhaps only the first, or those of an earlier revision.</summary>
 internal static class RunningResources
