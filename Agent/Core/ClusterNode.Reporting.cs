@@ -111,6 +111,7 @@ public sealed partial class ClusterNode
             PromisesMs = grants,
             Removed = _removed.Stored is [_, ..] removed ? [.. removed.Select(record => record.Node)] : null,
             Standby = _self.Standby,
+            StandbyResource = _self.StandbyCause?.Name,
             Maintenance = _cluster.Declared(_cluster.Self)?.Maintenance ?? false,
         };
     }

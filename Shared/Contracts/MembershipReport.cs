@@ -49,6 +49,10 @@ public sealed record MembershipReport
     /// <value>The node votes, but may run nothing.</value>
     public bool Standby { get; init; }
 
+    /// <value>The resource whose <c>onFail</c> is the only reason for the standby. A change of that resource ends the standby.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StandbyResource { get; init; }
+
     /// <value>Nothing on the node is started, stopped or moved.</value>
     public bool Maintenance { get; init; }
 }

@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Fencing;
 /// </summary>
 internal sealed class FencePatience(StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers)
 {
-    /// <summary>A stun of 5 s, the keepalive before it, and the time for a new view.</summary>
+    /// <summary>A stun of 5 s, and a keepalive on either side of it.</summary>
     private static readonly TimeSpan LongestStun = TimeSpan.FromSeconds(6);
 
     /// <summary>The default hold. A node that returns within it still runs its services.</summary>
@@ -25,7 +25,10 @@ internal sealed class FencePatience(StepContext step, ClusterConfig cluster, Loc
     public Instant EndForTakeover(int other)
     {
         var byDeadtime = cluster.Deadtime * 3;
-        return SilentSince(other) + (byDeadtime < LongestStun ? byDeadtime : LongestStun);
+        var end = SilentSince(other) + (byDeadtime < LongestStun ? byDeadtime : LongestStun);
+
+        // A node that is heard again needs up to a deadtime to join the view.
+        return peers.Up.Contains(other) ? Instant.Max(end, Instant.Min(peers[other].UpSince, end) + cluster.Deadtime) : end;
     }
 
     /// <summary>The same if no other node could run the service. A node that this agent has never heard may still be booting.</summary>

@@ -79,14 +79,13 @@ internal sealed class GroupFailures(
 
     public void Take(FailuresKnown known)
     {
+        var declared = cluster.Topology.Groups.SelectMany(group => group.Resources);
+        self.StandbyCause = declared.FirstOrDefault(resource => resource.Name == known.StandbyResource);
         foreach (var report in known.Groups)
         {
             if (report.FailCount == 0 || groups.Find(report.Group) is not { } group)
                 continue;
             group.Failures.Restore(report.FailCount, report.FailedResource, step.Now);
-            var failed = group.Declared?.Resources.FirstOrDefault(resource => resource.Name == report.FailedResource);
-            if (self.StandbyRequested && failed is { OnFail: FailureAction.Standby })
-                self.StandbyCause = failed;
             step.Changed = true;
         }
     }

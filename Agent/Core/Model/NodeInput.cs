@@ -136,7 +136,8 @@ public sealed record ServedFacts(
     : NodeInput;
 
 /// <summary>For a prediction: the fail counts that the real node has reported.</summary>
-public sealed record FailuresKnown(IReadOnlyList<GroupReport> Groups) : NodeInput;
+/// <param name="StandbyResource">As in <see cref="MembershipReport.StandbyResource"/>.</param>
+public sealed record FailuresKnown(IReadOnlyList<GroupReport> Groups, string? StandbyResource) : NodeInput;
 
 /// <summary>Ping groups that answer, less those that do not.</summary>
 public sealed record PingScoreChanged(short Score) : NodeInput

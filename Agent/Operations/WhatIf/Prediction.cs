@@ -71,8 +71,9 @@ public sealed class Prediction
         foreach (var node in _cluster.Nodes)
         {
             // An owner goes on standby only now, because it keeps its groups while they are unmanaged or it is in maintenance.
-            var standby = new StandbyChanged(ReportOf(node.Name)?.Membership.Standby == true, By: "");
-            node.Take(new InputBatch([standby, new FailuresKnown(ReportOf(node.Name)?.Groups ?? [])]));
+            var report = ReportOf(node.Name);
+            var standby = new StandbyChanged(report?.Membership.Standby == true, By: "");
+            node.Take(new InputBatch([standby, new FailuresKnown(report?.Groups ?? [], report?.Membership.StandbyResource)]));
         }
 
         _cluster.Settle();

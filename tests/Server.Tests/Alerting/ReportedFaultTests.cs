@@ -153,7 +153,7 @@ public sealed class ReportedFaultTests
         [
             "GroupReport: FailedResource FailedAtUptimeMs", "PlacementReport: WaitingOn WaitRemainingMs Cause Remedies",
             "CandidateReport: Condition", "CheckReport: Detail Said FailsSelfTest", "PeeringReport: State Bfd",
-            "CloudReport: Detail",
+            "CloudReport: Detail", "MembershipReport: StandbyResource",
             "ResourceReport: Detail", "ConditionReport: Detail", "FenceReport: Detail", "PreflightFinding: Detail",
         ]),
         ("The node is no observer. If no other is, the VIP is unverified for this reason.",
