@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.RegularExpressions;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux.Processes;
 
 namespace ClusterPortal.Agent.Host.Platform.Programs;
@@ -26,8 +27,16 @@ internal static partial class ForkFailure
     /// "off" for a fence agent. Its words alone do not count, because they may come from another machine.
     /// </summary>
     /// <param name="began">A <see cref="System.Diagnostics.Stopwatch"/>'s timestamp.</param>
-    public static bool MayExplain(string errors, long began) =>
-        Threads.RefusedAt > began || !Threads.HasRoom(Complaint().IsMatch(errors) ? RoomOfScript : 1);
+    public static bool MayExplain(string errors, long began)
+    {
+        if (Threads.RefusedAt > began)
+            return true;
+        if (!Complaint().IsMatch(errors))
+            return !Threads.HasRoom(1);
+
+        // The shortage may have ended between the program's fork and its exit.
+        return !Threads.HasRoom(RoomOfScript) || ThreadKeeper.IsShort;
+    }
 
     [GeneratedRegex(@"\b[Ff]ork\b|Resource temporarily unavailable", RegexOptions.None, 1_000)]
     private static partial Regex Complaint();
