@@ -171,7 +171,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     };
 
     /// <summary>A node that only its peers hear may still act on its former revision.</summary>
-    private static Sentence? Unheard(ClusterView view, string node) =>
+    public static Sentence? Unheard(ClusterView view, string node) =>
         !view.IsReporting(node) && view.IsSeenByPeers(node) ? (Sentence)$"{node} is not reporting" : null;
 
     private Answer<ActionPlan> Move(string group)
@@ -216,24 +216,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         if (request.Node is { } node && NoNode("/node", node) is { } unknown)
             return unknown;
-        var failed = status.Nodes.Where(n => request.Node is null ? NeedsCleanup(status, n.Name, group) : n.Name == request.Node)
-            .Select(n => n.Name).ToList();
-        return Answers.Ok(failed.Count == 0 ? NothingToClean(group) : new ActionPlan($"{group} ({string.Join(", ", failed)})")
-        {
-            Nodes = failed,
-            Command = new(default, request.Kind, group),
-            WaitsFor = now => failed.Where(n => IsUncleared(now, n, group) || GroupOn(now, n, group)?.State == GroupState.Stopping)
-                .Select(n => (Sentence)$"{n} has not cleared the failure yet").FirstOrDefault(),
-            IsUnderWay = now => failed.Exists(n => GroupOn(now, n, group)?.State == GroupState.Stopping),
-        });
+        return Answers.Ok(new CleanupPlanner(status, group).Plan(request.Node));
     }
-
-    /// <summary>A node that only its peers hear may have a failure that no report shows.</summary>
-    private static ActionPlan NothingToClean(string group) => new(group)
-    {
-        Findings = _ => [$"No node has a recorded failure of {group}."],
-        Unmet = now => now.Nodes.Select(node => Unheard(ClusterView.Of(now), node.Name)).FirstOrDefault(unheard => unheard is not null),
-    };
 
     private Answer<ActionPlan> ForServer(Func<string, string, ActionPlan> plan) => request.RealServer is not { } server
         ? Missing("/realServer", $"Specify a real server as address:port.")
@@ -342,16 +326,6 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     private string? Coordinator() => CoordinatorOf(_view);
 
     private static NodeReport? Report(ClusterStatus now, string node) => now.Nodes.FirstOrDefault(n => n.Name == node)?.Report;
-
-    private static GroupReport? GroupOn(ClusterStatus now, string node, string group) =>
-        Report(now, node)?.Groups.FirstOrDefault(g => g.Group == group);
-
-    /// <summary>A client test may fail anew as soon as the group has started.</summary>
-    private static bool IsUncleared(ClusterStatus now, string node, string group) =>
-        now.Nodes.FirstOrDefault(n => n.Name == node)?.Report is { } report && (report with { Observations = null }).NeedsCleanup(group);
-
-    private static bool NeedsCleanup(ClusterStatus now, string node, string group) =>
-        now.Nodes.FirstOrDefault(n => n.Name == node)?.Report?.NeedsCleanup(group) == true;
 
     private Answer<ActionPlan>? NoNode(string pointer, string node) => status.Topology.Nodes.Any(n => n.Name == node) ? null
         : Invalid(pointer, "unknown-node", $"Cluster \"{status.Cluster.Name}\" has no node \"{node}\". It has: {string.Join(", ", status.Topology.Nodes.Select(n => n.Name))}.");

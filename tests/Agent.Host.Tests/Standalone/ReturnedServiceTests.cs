@@ -48,8 +48,9 @@ public sealed class ReturnedServiceTests : IDisposable
     {
         InterruptHarmfulAction("move vip b");
 
+        Pair.Until(() => Pair.Report(1).Placement.Concat(Pair.Report(2).Placement).All(plan => plan.PinnedTo is null), "the pin stays");
         Pair.Command(1, "cleanup vip");
-        Pair.Until(() => !Pair.Command(1, "status").Contains("pinned"), "the pin stays");
+        Assert.DoesNotContain("pinned", Pair.Command(1, "status"));
         Assert.DoesNotContain(Pair.Report(1).Placement.Concat(Pair.Report(2).Placement), plan => plan.Target == "b");
     }
 

@@ -102,6 +102,22 @@ public sealed class RelocationTests
         Assert.Null(plan.WaitsFor(Before));
     }
 
+    [Theory]
+    [InlineData(GroupState.Failed, 9000L, "vip has failed again on lb1: it died")]
+    [InlineData(GroupState.Starting, 9000L, "vip has failed again on lb1: it died")]
+    [InlineData(GroupState.Blocked, 1000L, "vip failed to stop on lb1: it died")]
+    [InlineData(GroupState.Failed, 1000L, null)]
+    [InlineData(GroupState.Stopping, 1000L, null)]
+    public void Cleanup_fails_if_the_group_has_failed_again_before_any_report_showed_it_cleared(GroupState state, long at, string? error)
+    {
+        var old = new GroupReport { Group = "vip", State = GroupState.Failed, Error = "it died", FailCount = 3, FailedAtUptimeMs = 1000 };
+        var plan = Plan(new(OperationKind.Cleanup, Group: "vip"), Before.With("lb1", r => r with { Groups = [old] }));
+        var again = Before.With("lb1", r => r with { Groups = [old with { State = state, FailedAtUptimeMs = at }] });
+
+        Assert.IsType<ActionStep.Waiting>(plan.Next(again));
+        Assert.Equal(error, plan.Failure(Later(again, TimeSpan.FromSeconds(5)))?.ToString());
+    }
+
     [Fact]
     public void Standby_fails_with_the_error_of_the_start_once_no_node_is_left_also_during_a_retry()
     {
