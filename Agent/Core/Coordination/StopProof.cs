@@ -163,7 +163,7 @@ internal sealed class StopProof(
         var (latest, grantee) = (Instant.Past, -1);
         foreach (var other in outside)
         {
-            var expiry = GrantsExpireAt(other);
+            var expiry = ServesNobody(other, group) ? Instant.Past : GrantsExpireAt(other);
             if (expiry > latest)
                 (latest, grantee) = (expiry, other);
             if (expiry > step.Now)
@@ -192,6 +192,14 @@ internal sealed class StopProof(
 
         return null;
     }
+
+    /// <summary>
+    /// A deaf owner of a pair still sends heartbeats, and so renews its own lease for ever. If they say that its VIPs lack their link,
+    /// no client depends on that lease.
+    /// </summary>
+    private bool ServesNobody(int other, Group group) => !quorum.Exclusive && cluster.Nodes.Count == 2 && !quorum.OutlivesLease(group)
+        && peers[other].ReportOf(group.Name) is { LacksLink: true }
+        && peers[other].ReceivedAt > peers[other].EchoedSentAt + cluster.Deadtime;
 
     /// <summary>When the last grant of any member to a node outside expires, by this node's clock.</summary>
     private Instant GrantsExpireAt(int outside)

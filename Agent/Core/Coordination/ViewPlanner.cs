@@ -75,20 +75,38 @@ internal sealed class ViewPlanner(
     private static bool YieldsDespitePin(GroupPlan plan) => plan.Group.MoveTarget is >= 0 and var pinned
         && plan.Group.Running.Contains(pinned) && plan.Candidates[pinned].Obstacles is [{ Kind: ObstacleKind.Host }];
 
-    /// <summary>After two halves have merged, several members may run a group. It stays on the one that a fresh plan prefers.</summary>
-    private static PlacementInput ChooseOwners(PlacementInput input, Dictionary<string, GroupInView> groups, int[] indexes)
+    /// <summary>
+    /// After two halves have merged, several members may run a group. It stays on the one that a fresh plan prefers, unless clients could
+    /// not reach that one during the split.
+    /// </summary>
+    private PlacementInput ChooseOwners(PlacementInput input, Dictionary<string, GroupInView> groups, int[] indexes)
     {
         foreach (var plan in Planner.Plan(input with { Groups = [.. input.Groups.Select(facts => facts with { Owner = -1 })] }))
         {
             var group = groups[plan.Group.Declared.Name];
             if (plan.Target >= 0 && group.PossibleOwners.Contains(indexes[plan.Target]))
                 group.Owner = indexes[plan.Target];
+            var reached = ReachedOwners(group);
+            if (!reached.IsEmpty && !reached.Contains(group.Owner))
+                group.Owner = cluster.Best(reached);
         }
 
         return input with
         {
             Groups = [.. input.Groups.Select(facts => facts with { Owner = Array.IndexOf(indexes, groups[facts.Declared.Name].Owner) })],
         };
+    }
+
+    private NodeSet ReachedOwners(GroupInView group)
+    {
+        var reached = NodeSet.None;
+        foreach (var member in group.PossibleOwners & group.StartedOn)
+        {
+            if (!members.ReportOf(member, group.Name).LacksLink)
+                reached = reached.With(member);
+        }
+
+        return reached;
     }
 
     private GroupFacts FactsOf(GroupInView group, int[] indexes, NodeSet barredByCopies)

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Execution;
@@ -9,9 +10,15 @@ public sealed partial class GroupRunner
     private readonly HashSet<(string Group, string Interface)> _withoutCarrier = [];
     private readonly HashSet<string> _reportedCarriers = new(StringComparer.Ordinal);
 
+    /// <summary>The interfaces that have a carrier, but whose switch port is dead.</summary>
+    private readonly HashSet<string> _deadPorts = new(StringComparer.Ordinal);
+
+    public static Sentence DeadPort(string name) => $"{name} has a carrier, but neither the router nor another node answers there";
+
     /// <summary>Groups that hold an address on this interface fail at once, unless services would stop with them.</summary>
     public void CarrierLost(string name, ClusterTopology topology)
     {
+        _deadPorts.Remove(name);
         foreach (var run in _runs.Values)
         {
             if (run.TrackedVipOn(name) is not { } resource)
@@ -22,6 +29,26 @@ public sealed partial class GroupRunner
             else
                 Failed(run, resource, FailureOf(run, resource, name) with { LacksCarrier = true });
         }
+    }
+
+    /// <summary>Unanswered probes prove less than a lost carrier, so a group fails only if another node can do better.</summary>
+    public void PortDied(string name, ClusterTopology topology)
+    {
+        _deadPorts.Add(name);
+        foreach (var run in _runs.Values)
+        {
+            if (run.TrackedVipOn(name) is not { } resource)
+                continue;
+            ReportToPrimaries(run, name, topology);
+            ReportCarrier(run, resource, name);
+        }
+    }
+
+    /// <summary>The probes also end when the carrier goes, and that loss must stay in force.</summary>
+    public void PortBack(string name)
+    {
+        if (_deadPorts.Remove(name))
+            CarrierBack(name);
     }
 
     /// <summary>
@@ -48,7 +75,7 @@ public sealed partial class GroupRunner
             var hasEveryVip = _runs.Values.Where(other => addresses.Contains(other.Group)).All(other => HasOnly(other, name));
             var role = GroupServices.CoordinatedRoleOf(group, topology)!;
             _reportedCarriers.Add(name);
-            ports.Answer(new CarrierLost(name, new(group.Name, role.Name, AddressRunner.NoCarrier(name)), hasEveryVip));
+            ports.Answer(new CarrierLost(name, new(group.Name, role.Name, TroubleOf(name)), hasEveryVip));
         }
     }
 
@@ -60,6 +87,7 @@ public sealed partial class GroupRunner
         ports.Answer(new CarrierLost(name, FailureOf(run, vip, name), HasOnly(run, name)));
     }
 
-    private static GroupFailure FailureOf(GroupRun run, Resource vip, string name) =>
-        new(run.Group, vip.Name, AddressRunner.NoCarrier(name));
+    private GroupFailure FailureOf(GroupRun run, Resource vip, string name) => new(run.Group, vip.Name, TroubleOf(name));
+
+    private Sentence TroubleOf(string name) => _deadPorts.Contains(name) ? DeadPort(name) : AddressRunner.NoCarrier(name);
 }

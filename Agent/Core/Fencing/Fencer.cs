@@ -169,8 +169,11 @@ internal sealed class Fencer(
 
     private void Request(int other, Attempt attempt, FenceReason reason)
     {
-        (attempt.RequestedAt, attempt.DoneAt, attempt.RetryAt) = (step.Now, Instant.Never, step.Now + RequestTimeout);
-        (attempt.Known, attempt.Incarnation) = (_evidence.Snapshot(other), peers[other].Incarnation);
+        attempt.RequestedAt = step.Now;
+        attempt.DoneAt = Instant.Never;
+        attempt.RetryAt = step.Now + RequestTimeout;
+        attempt.Known = _evidence.Snapshot(other);
+        attempt.Incarnation = peers[other].Incarnation;
         attempt.IsWithdrawn = false;
         _mayBeHitUntil[other] = attempt.RetryAt;
         step.Changed = true;

@@ -8,6 +8,9 @@ internal interface ILoop
     IReadOnlyList<string> PathWarnings { get; }
 
     void Post(NodeInput input);
+
+    /// <summary>The switch port of an interface has begun or ceased to drop frames, whatever its carrier says.</summary>
+    void PortChanged(string link, bool isDead);
 }
 
 /// <summary>The way to the loop, which runs only while a revision names this node and the node does not observe.</summary>

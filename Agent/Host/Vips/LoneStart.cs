@@ -132,7 +132,7 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
             Hold(vips.ToDictionary(AddressOf, _ => (Claimant?)null));
         }
 
-        var places = PlacesOf(vips);
+        var places = ServiceAddresses.OnWires(vips, kernel).ToLookup(place => place.Address);
         var groups = topology.Groups
             .Select(group => group.Resources.OfType<IpResource>().SelectMany(vip => places[AddressOf(vip)]).ToList()).ToList();
         var claims = ReferenceEquals(topology, _probedIn) ? Confirm(places, topology) : Ask(groups.SelectMany(g => g.Take(1)), topology);
@@ -163,12 +163,6 @@ internal sealed class LoneStart(string node, IKernel kernel, AddressKeeper keepe
         var answers = _claimants.Ask(place.Interface, [place.Address])[place.Address];
         return answers.Contains(claimant.Hardware) && Serves(claimant, place, topology) ? claims.ToDictionary() : [];
     }
-
-    /// <summary>A probe from a virtual MAC would draw the owner's traffic, so it leaves by the parent interface.</summary>
-    private ILookup<IPAddress, InterfaceAddress> PlacesOf(List<IpResource> vips) =>
-        (vips.Count == 0 ? [] : ServiceAddresses.ResolveAhead(vips.ConvertAll(vip => vip with { VirtualMac = null }), kernel))
-            .Where(place => place.State == LinkState.Up).Select(place => place.Address!).Where(place => !RouteClaims.IsRouted(place))
-            .ToLookup(place => place.Address);
 
     private Dictionary<IPAddress, Claimant> Ask(IEnumerable<InterfaceAddress> places, ClusterTopology topology)
     {

@@ -27,9 +27,7 @@ internal sealed class NodeProbe(string node, IKernel kernel)
         try
         {
             var vips = VipsFor(silent, topology, own);
-            var places = ServiceAddresses.ResolveAhead(vips.ConvertAll(vip => vip with { VirtualMac = null }), kernel)
-                .Where(place => place.State == LinkState.Up).Select(place => place.Address!).Where(place => !RouteClaims.IsRouted(place))
-                .ToList();
+            var places = ServiceAddresses.OnWires(vips, kernel).ToList();
             return AnsweredByVirtualMac(vips, places) ?? AnsweredBy(silent, places, topology);
         }
         catch (KernelException)

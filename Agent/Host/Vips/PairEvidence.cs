@@ -16,6 +16,7 @@ internal sealed class PairEvidence : IDisposable
     private readonly ReportBoard _board;
     private readonly AddresslessOwner _addressless;
     private readonly AwaitedNodes _awaited;
+    private readonly DeadPorts? _ports;
 
     public PairEvidence(StatePart state, AddressKeeper keeper, AcceptedVips accepted)
     {
@@ -28,6 +29,7 @@ internal sealed class PairEvidence : IDisposable
         };
         _addressless = new(node, kernel, keeper, state.Conditions.RaiseSoon);
         _awaited = new(state);
+        _ports = state.Host.VipClient is { } openClient ? new(state, openClient, keeper) : null;
         SharedVips = new(keeper, new(node, kernel), _addressless,
             () => (board.Latest, memory.Topology) is ({ } report, { } topology) && PeerContact.IsLost(report, topology) ? topology : null);
         board.Published += report =>
@@ -36,6 +38,7 @@ internal sealed class PairEvidence : IDisposable
                 return;
             LoneStart.Hear(report, topology);
             _awaited.Hear(report);
+            _ports?.Hear(report, topology);
         };
     }
 
@@ -45,7 +48,8 @@ internal sealed class PairEvidence : IDisposable
 
     public OtherClusters OtherClusters { get; } = new();
 
-    public VipObstacle? ObstacleTo(Group group) => _addressless.ObstacleTo(group) ?? LoneStart.ObstacleTo(group);
+    public VipObstacle? ObstacleTo(Group group) =>
+        _addressless.ObstacleTo(group) ?? LoneStart.ObstacleTo(group) ?? _ports?.ObstacleTo(group);
 
     /// <param name="newInUse">New VIPs with the MACs that answer. Nobody is told to remove one from a peer that serves it.</param>
     public IEnumerable<string> Warnings(IEnumerable<(IPAddress Vip, string Hardware)> newInUse)
@@ -74,6 +78,7 @@ internal sealed class PairEvidence : IDisposable
     {
         LoneStart.Dispose();
         _awaited.Dispose();
+        _ports?.Dispose();
     }
 
     /// <summary>Each of its heartbeats renews the wait for its lease, so that wait does not end by itself.</summary>

@@ -42,6 +42,11 @@ public static class ServiceAddresses
         }
     }
 
+    /// <summary>Where to probe them. A probe from a virtual MAC would draw the owner's traffic, so the parent interface counts.</summary>
+    internal static IEnumerable<InterfaceAddress> OnWires(List<IpResource> vips, IKernel kernel) =>
+        (vips.Count == 0 ? [] : ResolveAhead(vips.ConvertAll(vip => vip with { VirtualMac = null }), kernel))
+            .Where(place => place.State == LinkState.Up).Select(place => place.Address!).Where(place => !RouteClaims.IsRouted(place));
+
     /// <summary>
     /// Where they will belong once started in this order: one that names no interface may be in the network of an earlier one.
     /// </summary>

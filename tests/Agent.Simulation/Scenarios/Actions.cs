@@ -81,6 +81,8 @@ internal static class Actions
         known.Add("the director of {group} is catching up on {nodes...}", (s, a) =>
             Condition(s, a[0], a[1], new(EligibilityState.Settling)));
         known.Add("the interface of {group} is back on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Settling)));
+        known.Add("the switch port of {group} is found dead on {nodes...}", (s, a) =>
+            Condition(s, a[0], a[1], new(EligibilityState.Settling) { LacksLink = true }));
         known.Add("the peerings of {group} are down on {nodes...}", (s, a) =>
             Condition(s, a[0], a[1], new(EligibilityState.Eligible, -Eligibility.MostWeight)));
         known.Add("the peerings of {group} are settling on {nodes...}", (s, a) =>

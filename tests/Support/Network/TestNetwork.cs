@@ -62,6 +62,8 @@ public sealed class TestNetwork : IDisposable
     /// <summary>The cable leads to no bridge any more, and keeps its carrier.</summary>
     public void Detach(int host, int network) => Tool.Ip(Switch, $"link set n{host}e{network} nomaster");
 
+    public void Attach(int host, int network) => Tool.Ip(Switch, $"link set n{host}e{network} master br{network}");
+
     /// <summary>Takes the cable out at the switch; the host loses its carrier.</summary>
     public void Unplug(int host, int network) => Tool.Ip(Switch, $"link set n{host}e{network} down");
 
@@ -69,6 +71,12 @@ public sealed class TestNetwork : IDisposable
 
     /// <summary>Both cables of each host stop carrying frames at the same moment, and keep their carriers.</summary>
     public void Isolate(params IEnumerable<int> hosts) => Nft(Switch, string.Join("; ", hosts.Select(RulesToIsolate)));
+
+    /// <summary>The same in one direction only.</summary>
+    public void DropFramesTo(int host) => Nft(Switch, $"add table bridge cut{host}; {RulesToDrop(host, "postrouting", "oifname")}");
+
+    /// <inheritdoc cref="DropFramesTo"/>
+    public void DropFramesFrom(int host) => Nft(Switch, $"add table bridge cut{host}; {RulesToDrop(host, "prerouting", "iifname")}");
 
     public void Rejoin(params IEnumerable<int> hosts) =>
         Nft(Switch, string.Join("; ", hosts.Select(host => $"delete table bridge cut{host}")));
@@ -106,13 +114,12 @@ public sealed class TestNetwork : IDisposable
 
     private static void Nft(string space, string commands) => Tool.Run("ip", "netns", "exec", space, "nft", commands);
 
-    private static string RulesToIsolate(int host)
-    {
-        var (cables, table) = ($"{{ n{host}e0, n{host}e1 }}", $"bridge cut{host}");
-        return $"add table {table}; "
-            + $"add chain {table} in {{ type filter hook prerouting priority -300; }}; add rule {table} in iifname {cables} drop; "
-            + $"add chain {table} out {{ type filter hook postrouting priority 300; }}; add rule {table} out oifname {cables} drop";
-    }
+    private static string RulesToIsolate(int host) =>
+        $"add table bridge cut{host}; {RulesToDrop(host, "prerouting", "iifname")}; {RulesToDrop(host, "postrouting", "oifname")}";
+
+    private static string RulesToDrop(int host, string hook, string match) =>
+        $"add chain bridge cut{host} at_{hook} {{ type filter hook {hook} priority -300; }}; "
+        + $"add rule bridge cut{host} at_{hook} {match} {{ n{host}e0, n{host}e1 }} drop";
 
     private IEnumerable<string> Cables(int host) => Enumerable.Range(0, 2).SelectMany(network => (string[])
     [

@@ -150,6 +150,14 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
         _groups.CarrierLost(link.Name, _topology);
     });
 
+    public void PortChanged(string link, bool isDead) => _inbox.Post(() =>
+    {
+        if (isDead)
+            _groups.PortDied(link, _topology);
+        else
+            _groups.PortBack(link);
+    });
+
     /// <summary>
     /// Ends this loop between two steps and answers what another process needs to go on from there; null, and the loop goes on, when something is being
     /// started or stopped here all that time. From any thread.
