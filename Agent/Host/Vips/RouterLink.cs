@@ -14,7 +14,7 @@ internal sealed record RouterLink(string Name, IPAddress Router, IReadOnlyList<I
 
     private static readonly TimeSpan AnswerWait = TimeSpan.FromMilliseconds(150);
 
-    /// <summary>The benchmarking ranges (RFC 2544, RFC 5180) take the default routes. Only the routing table is asked about them.</summary>
+    /// <summary>The benchmarking ranges (RFC 2544, RFC 5180) take the default routes. No packet is sent to them.</summary>
     private static readonly IPAddress[] FarAway = [IPAddress.Parse("198.18.0.1"), IPAddress.Parse("2001:2::1")];
 
     /// <summary>A gateway that is a VIP or a node does not count, because it falls silent together with the peer.</summary>
