@@ -57,6 +57,8 @@ public sealed partial class GroupRunner
     /// </summary>
     public void CarrierBack(string name)
     {
+        if (_deadPorts.Contains(name))
+            return; // the kernel reports a link with its carrier at any change, such as that of a setting
         foreach (var (group, _) in _withoutCarrier.Where(f => f.Interface == name))
             ports.Answer(new CleanupRequested(group, KeepsYield: true));
         _withoutCarrier.RemoveWhere(f => f.Interface == name);
