@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
@@ -37,6 +38,9 @@ internal sealed partial class AddressAnnouncements(IKernel kernel, LeaseClock le
     private readonly Queue<(HeldAddress Address, Instant At)> _waiting = new();
     private Instant _wakeAt = Instant.Never;
     private Instant _pausedUntil = Instant.Past;
+
+    /// <value>The VIPs whose series go on without packets.</value>
+    public IReadOnlySet<IPAddress> Quiet { get; set; } = new HashSet<IPAddress>();
 
     /// <summary>Announces at once and starts a new series.</summary>
     public void Begin(IReadOnlyList<HeldAddress> addresses)
@@ -165,7 +169,8 @@ internal sealed partial class AddressAnnouncements(IKernel kernel, LeaseClock le
 
     // Asked before each packet: a thread that was held up must not announce an address that may be elsewhere by now.
     private bool Allowed(HeldAddress address) =>
-        address is { Service: not null, MissingSince: null } && !RouteClaims.IsRouted(address.Address) && lease.Holds;
+        address is { Service: not null, MissingSince: null } && !RouteClaims.IsRouted(address.Address) && lease.Holds
+        && !Quiet.Contains(address.Address.Address);
 
     private void Report(List<HeldAddress> sent, Func<HeldAddress, int> count)
     {

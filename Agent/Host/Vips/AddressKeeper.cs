@@ -170,6 +170,15 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
     internal void StopAnnouncing(IReadOnlyList<InterfaceAddress> addresses) =>
         _worker.Post(() => Find(addresses).ForEach(address => address.AnnounceAt = Instant.Never));
 
+    /// <summary>Announces none of these VIPs until a call leaves them out, which begins a new series for those that it serves.</summary>
+    internal void KeepQuiet(IReadOnlySet<IPAddress> vips) => _worker.Post(() =>
+    {
+        var ended = _announcements.Quiet.Except(vips).ToHashSet();
+        _announcements.Quiet = vips;
+        if (ended.Count > 0)
+            _announcements.Begin(Find([.. Held.Where(held => ended.Contains(held.Address) && Serves(held))]));
+    });
+
     /// <summary>Fails the VIP's group, if the VIP is served. From any thread.</summary>
     internal void GiveUp(InterfaceAddress address, Sentence reason) =>
         _held.GetValueOrDefault(address)?.Service?.Lost(reason, LeaseClock.Now);

@@ -91,8 +91,8 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
     /// <summary>A router that ignores probes is left out, because its silence says nothing.</summary>
     private void Survey(ClusterTopology topology)
     {
-        if (_ports.Exists(port => port.IsReported))
-            return;
+        if (_obstacles.Count > 0)
+            return; // a port has fallen silent since the survey was asked for
         try
         {
             using var client = openClient();
@@ -120,6 +120,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
             TellLoop(port, isDead: port.IsDead && contact == Contact.Partial);
         }
 
+        keeper.KeepQuiet(_ports.Where(port => port.IsQuiet).SelectMany(port => port.Link.Vips).ToHashSet());
         Publish(isAlone: _contact == Contact.Alone);
         lock (_lock)
         {
@@ -140,8 +141,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
         try
         {
             using var client = openClient();
-            var deadtime = TimeSpan.FromMilliseconds(state.Topology()!.Timing.DeadtimeMs);
-            port.Probe(state.Host.Kernel, client, listening: contact == Contact.Alone ? Pause + deadtime : null);
+            port.Probe(state.Host.Kernel, client, isAlone: contact == Contact.Alone);
         }
         catch (KernelException)
         {

@@ -14,20 +14,26 @@ internal sealed class SwitchPort(RouterLink link)
     /// <summary>An owner's mark has to last until the halves of a split pair have agreed on one owner.</summary>
     private static readonly TimeSpan Merging = TimeSpan.FromSeconds(5);
 
+    /// <summary>After a silence, a lone node waits for its peer as long as the silence has lasted, and at most this long.</summary>
+    private static readonly TimeSpan LongestListening = TimeSpan.FromSeconds(2);
+
     private Instant _silentSince = Instant.Never;
     private ulong? _framesBeforeSilence;
-    private Instant _holdsUntil = Instant.Past;
+    private bool _isDeaf;
+    private Instant _quietUntil = Instant.Past;
     private Instant _marksUntil = Instant.Past;
 
     public RouterLink Link => link;
 
     public bool IsDead => _silentSince <= LeaseClock.Now - Patience;
 
+    /// <value>Its VIPs must not be announced, because frames may still leave, and would draw the peer's clients to a deaf node.</value>
+    public bool IsQuiet => LeaseClock.Now < _quietUntil;
+
     /// <value>The loop has been told that it is dead.</value>
     public bool IsReported { get; set; }
 
-    /// <param name="listening">How long a lone node waits for the owner after the port's return. Null: the node is not alone.</param>
-    public void Probe(IKernel kernel, IVipClient client, TimeSpan? listening)
+    public void Probe(IKernel kernel, IVipClient client, bool isAlone)
     {
         var before = _framesBeforeSilence ?? link.ReceivedFrames(client);
         if (before is null || link.NeighbourAnswers(kernel))
@@ -38,13 +44,16 @@ internal sealed class SwitchPort(RouterLink link)
 
         _silentSince = Instant.Min(_silentSince, LeaseClock.Now);
         _framesBeforeSilence = before;
+        _isDeaf = link.ReceivedFrames(client) == before;
+        _quietUntil = isAlone ? Instant.Never : Instant.Past;
         _marksUntil = LeaseClock.Now + Merging;
-        if (listening is { } time && link.ReceivedFrames(client) == before)
-            _holdsUntil = LeaseClock.Now + time;
     }
 
     public void EndSilence()
     {
+        var now = LeaseClock.Now;
+        if (_quietUntil == Instant.Never)
+            _quietUntil = Instant.Min(now + (now - _silentSince), now + LongestListening);
         _silentSince = Instant.Never;
         _framesBeforeSilence = null;
     }
@@ -53,8 +62,8 @@ internal sealed class SwitchPort(RouterLink link)
     /// <param name="wouldStartAlone">The VIP is not served here, and no peer is heard.</param>
     public ConditionState? StateFor(bool wouldStartAlone)
     {
-        if (wouldStartAlone && LeaseClock.Now < _holdsUntil)
+        if (wouldStartAlone && IsQuiet && _isDeaf)
             return ConditionState.Pending;
-        return LeaseClock.Now < _marksUntil ? ConditionState.Settling : null;
+        return IsQuiet || LeaseClock.Now < _marksUntil ? ConditionState.Settling : null;
     }
 }

@@ -87,6 +87,8 @@ public sealed class DeadPortTests : IDisposable
         Assert.True(Pair.Holds(1));
     }
 
+    private int Announcements(int host) => File.ReadLines(Pair.PathOf($"{host}.log")).Count(line => line.Contains("arp-sent"));
+
     private bool BlamesItsPort(int host) => Pair.Report(host).Conditions.Any(one => one.State == ConditionState.Settling);
 
     private void FormWithServiceAndSecondPath()
@@ -113,8 +115,11 @@ public sealed class DeadPortTests : IDisposable
         Form();
 
         fault();
-        Pair.WaitForServer(2);
         Pair.Until(() => BlamesItsPort(1), "a does not blame its port");
+        var announcements = Announcements(1);
+        Pair.WaitForServer(2);
+        Assert.Equal(2, Pair.Session(requests: 30));
+        Assert.Equal(announcements, Announcements(1));
         Pair.Network.Rejoin(1);
 
         Pair.Until(() => Pair.Holds(1) != Pair.Holds(2), "there is not one owner");
