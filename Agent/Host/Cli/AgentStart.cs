@@ -20,6 +20,6 @@ internal static class AgentStart
     {
         var damage = state.Damage.Count > 0 ? $" ({string.Join("; ", state.Damage)})" : "";
         return state.NotEnrolled($"{state.Path} holds no identity{damage}. Enrol first: clusterportal-agent enroll --portal URL "
-            + $"--token TOKEN --state-dir {state.Path}\nWithout a portal, run init or join, or give run --file and --secret-file.");
+            + $"--token TOKEN --state-dir {state.Path}. Without a portal, run init or join, or give run --file and --secret-file.");
     }
 }

@@ -82,6 +82,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         OperationKind.EndMaintenance => ForNode(Maintenance(isOn: false)),
         OperationKind.Move or OperationKind.Release => ForGroup(Move),
         OperationKind.Restart => ForGroup(Restart),
+        OperationKind.Cleanup when request.Group is { } group && IsLeftOver(group) => Cleanup(group),
         OperationKind.Cleanup => ForGroup(Cleanup),
         OperationKind.Drain => ForServer(Drain),
         OperationKind.Undrain => ForServer((service, server) => new UndrainPlanner(service, server).Plan()),
@@ -211,6 +212,9 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             IsUnderWay = relocation.IsUnderWay,
         });
     }
+
+    /// <summary>A node keeps a removed group until its stop has worked.</summary>
+    private bool IsLeftOver(string group) => _view.Reports.Any(report => report.Groups.Any(one => one.Group == group));
 
     private Answer<ActionPlan> Cleanup(string group)
     {

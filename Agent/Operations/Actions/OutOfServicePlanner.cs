@@ -91,7 +91,7 @@ internal sealed class OutOfServicePlanner(ClusterView before, string node, Reser
     }
 
     private Sentence? Refusal(ClusterView view) => WhyItMustStayOn(view) is { } reason
-        ? (Sentence)$"{reason} Do not switch {node} off. It stays out of service until you return it."
+        ? (Sentence)$"{Paragraph.Closed(reason)} Do not switch {node} off. It stays out of service until you return it."
         : null;
 
     private Sentence? WhyItMustStayOn(ClusterView view) =>

@@ -31,7 +31,7 @@ internal sealed class ChangePlanner(
         var moves = new List<PlannedMove>();
         foreach (var group in predicted.Where(g => g.Before != g.After))
             moves.Add(new(group.Group, group.Before, group.After, Reason(group), Addresses(after, group.Group), group.GapMs));
-        foreach (var gone in before.Groups.Where(g => after.Groups.All(a => a.Name != g.Name)))
+        foreach (var gone in before.Groups.Where(g => after.Groups.All(a => a.Name != g.Name) && RunnerOf(g.Name) is not null))
             moves.Add(new(gone.Name, RunnerOf(gone.Name), To: null, "removed", Addresses(before, gone.Name)));
         return moves;
     }

@@ -46,7 +46,7 @@ internal static class ServerVerbs
         {
             var services = args.GetValue(service) is { } named ? [draft.Service(named)] : draft.Document.All("virtualServices").ToList();
             foreach (var given in args.GetRequiredValue(servers))
-                Meant([.. services.SelectMany(one => one.All("realServers"))], given).Detach();
+                Meant(draft, [.. services.SelectMany(one => one.All("realServers"))], given).Detach();
         });
     }
 
@@ -121,9 +121,15 @@ internal static class ServerVerbs
 
     private static JsonObject ServiceOf(JsonObject server) => server.Parent!.Parent!.AsObject();
 
-    private static JsonObject Meant(List<JsonObject> servers, string given)
+    private static JsonObject Meant(Draft draft, List<JsonObject> servers, string given)
     {
         var meant = servers.FindAll(server => server.Text("name") == given);
+        if (meant.Count == 0)
+        {
+            var ofNode = draft.Document.All("nodes").Where(node => node.Text("name") == given).SelectMany(node => node.All("addresses"));
+            meant = servers.FindAll(server => ofNode.Any(own => IsAt(server, own.Text("address"), port: null)));
+        }
+
         if (meant.Count == 0 && IPEndPoint.TryParse(given, out var endpoint))
         {
             Addresses.SplitPort(given, out var address, out _);

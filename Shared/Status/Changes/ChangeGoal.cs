@@ -131,7 +131,8 @@ public sealed class ChangeGoal(ClusterView before, TopologyPlan plan, long revis
     private Pending? Unstopped(ClusterView now)
     {
         var wanted = now.Groups.Where(group => !group.Enabled.Disabled).SelectMany(PartsOf).ToHashSet();
-        return before.Groups.Where(old => !old.Enabled.Disabled || Named == new GroupGoal(old.Name, Runs: false))
+        return before.Groups
+            .Where(old => !old.Enabled.Disabled || now.Group(old.Name) is null || Named == new GroupGoal(old.Name, Runs: false))
             .Select(old => Unstopped(now, old, wanted)).FirstOrDefault(pending => pending is not null);
     }
 
@@ -170,12 +171,12 @@ public sealed class ChangeGoal(ClusterView before, TopologyPlan plan, long revis
     private bool AwaitsEdit(GroupView group) =>
         Named?.Group != group.Name && group.Reports.Any(on => on.Report.DeferredEdit is not null);
 
-    /// <summary>Null: nothing is expected of the group. One that was down has other reasons, and an announced stop has consent.</summary>
+    /// <summary>Null: nothing is expected of the group. An announced stop has consent.</summary>
     private List<(string Kind, string Subject)>? PartsToStart(GroupView group)
     {
         if (Named == new GroupGoal(group.Name, Runs: true))
             return [.. PartsOf(group)];
-        if (!group.IsWanted || !before.HasQuorum || before.Group(group.Name) is { IsWanted: true, Owners: [] })
+        if (!group.IsWanted || !before.HasQuorum)
             return null;
         if (plan.Impacts.Any(impact => impact.Effect == ImpactEffect.Stop && impact.Group == group.Name && IsKept(impact)))
             return null;

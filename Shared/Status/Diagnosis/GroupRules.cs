@@ -36,6 +36,9 @@ internal static class GroupRules
             foreach (var finding in faults.Append(twice).Append(outage).Concat(others).OfType<Finding>())
                 yield return finding;
         }
+
+        foreach (var finding in RemovedGroupRules.Of(view))
+            yield return finding;
     }
 
     /// <summary>The keys of the problems that would explain why the plan excludes nodes.</summary>

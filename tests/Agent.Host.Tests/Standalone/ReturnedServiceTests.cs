@@ -69,6 +69,26 @@ public sealed class ReturnedServiceTests : IDisposable
     }
 
     [RootFact]
+    public void A_removed_group_that_cannot_stop_is_not_forgotten()
+    {
+        Pair.Form();
+        var running = Pair.PathOf("running-$(hostname)");
+        var stop = $"test -e {Pair.PathOf("gate")} && rm -f {running}";
+        var file = WithProgram($"touch {running}", stop, $"test -e {running}", "takeover: timeout");
+        Pair.Command(1, $"apply --allow interruption -f {file}");
+        Pair.Command(1, "stop vip", exitCode: 1);
+
+        Assert.Contains("vip failed to stop on a", Pair.Command(2, "edit --remove /groups/vip --allow stop", exitCode: 1));
+        Assert.Contains("The removed group vip may still run on a", Pair.Command(2, "status --check", exitCode: 9));
+        Assert.Contains("vip failed to stop on a", Pair.Command(2, "cleanup vip", exitCode: 1));
+
+        OpenGate();
+        Pair.Command(2, "cleanup vip");
+        Assert.False(File.Exists(Pair.PathOf("running-a")));
+        Assert.DoesNotContain("removed group", Pair.Command(2, "status"));
+    }
+
+    [RootFact]
     public void A_broken_start_is_undone_although_the_third_node_is_lost()
     {
         FormThree();

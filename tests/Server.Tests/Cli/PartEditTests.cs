@@ -60,6 +60,14 @@ public sealed class PartEditTests
     }
 
     [Fact]
+    public async Task A_server_without_a_name_is_removed_by_that_of_its_node()
+    {
+        var cluster = await EditedCluster.PairAfterAsync(Balance, "add node web2=192.0.2.22", "remove server web2");
+
+        Assert.Equal("web1", Assert.Single(cluster.Topology.VirtualServices[0].RealServers).Name);
+    }
+
+    [Fact]
     public async Task Nodes_and_servers_at_one_address_get_the_role_in_either_order()
     {
         var cluster = await EditedCluster.PairAfterAsync(Balance, "add server lb1", "add node web1=192.0.2.21");

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Status.Changes;
@@ -28,6 +29,32 @@ public sealed class ChangeGoalTests
         Assert.Equal(("vip failed to stop on lb1: stuck", true), After(minutes: 1, Stopped, State(Stopped, GroupState.Blocked, "stuck")));
         Assert.Equal(("lb1 is in maintenance, so vip still runs there.", true), After(minutes: 1, Stopped, maintenance));
         Assert.True(After(minutes: 1, Stopped, State(Running, GroupState.Started), Stop).HasFailed);
+    }
+
+    [Fact]
+    public void A_removed_group_that_failed_to_stop_fails_the_change_shows_in_the_status_and_can_be_cleaned_up()
+    {
+        var before = State(Stopped, GroupState.Blocked, "stuck");
+        var now = ClusterView.Of(before with { Topology = Running with { Groups = [], VirtualServices = [] } });
+        var goal = new ChangeGoal(ClusterView.Of(before), new TopologyPlan([], []), now.Status.Cluster.Revision);
+
+        var problem = Assert.Single(now.Problems, one => one.Code == ProblemCode.GroupFailed);
+
+        Assert.Equal("vip failed to stop on lb1: stuck", goal.Next(now, TimeSpan.Zero).Missing?.ToString());
+        Assert.Equal("The removed group vip may still run on lb1, because its stop has failed: stuck", problem.Message);
+        Assert.Equal(ProblemSeverity.Warning, problem.Severity);
+        Assert.Equal(["lb1"], new ActionPlanner(problem.Remedy.Action!, now.Status).Plan().Value?.Nodes);
+    }
+
+    [Fact]
+    public void What_is_added_to_a_group_that_is_down_must_run_too()
+    {
+        var vip = new IpResource { Name = "second", Address = "192.0.2.101" };
+        var down = State(Running, GroupState.Stopped);
+        var now = ClusterView.Of(down with { Topology = With(group => group with { Resources = [.. group.Resources, vip] }) });
+        var goal = new ChangeGoal(ClusterView.Of(down), new TopologyPlan([], []), now.Status.Cluster.Revision);
+
+        Assert.StartsWith("vip does not run completely yet", goal.Next(now, TimeSpan.Zero).Missing?.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -64,9 +64,10 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
                 : new ControlResponse(false, Error: $"There is no node {named} in revision {own.RevisionNumber}.");
         }
 
-        if (commands.Cleanup(command) is { Ok: false } refusal)
-            return new ControlResponse(false, Error: refusal.Error);
+        var local = commands.Cleanup(command);
         var peers = command.Target is null ? Survey() : PeerReports.None;
+        if (!local.Ok && (HasFailed(own) || !peers.Reports.Any(HasFailed))) // only a peer may still know a removed group
+            return new ControlResponse(false, Error: local.Error);
         return CleanupOn([.. peers.Reports.Where(HasFailed).Select(r => r.Node)], command, HasFailed(own) ? [own.Node] : [], peers.Silent);
 
         bool HasFailed(NodeReport report) => report.NeedsCleanup(command.Group ?? "");

@@ -130,7 +130,8 @@ internal sealed class NodeCommands(
 
     private CommandResult Act(AgentCommand command, NodeInput input)
     {
-        if (memory.Topology?.Groups.Any(g => g.Name == command.Group) != true)
+        var isLeftOver = input is CleanupRequested && board.Latest?.Groups.Any(g => g.Group == command.Group) == true;
+        if (!isLeftOver && memory.Topology?.Groups.Any(g => g.Name == command.Group) != true)
             return CommandResult.Refused($"There is no group {command.Group} in revision {memory.Revision?.Number ?? 0}.");
         if (loop.Current is not { } current)
             return CommandResult.Refused($"The agent of {Node} has not joined the cluster yet.");
