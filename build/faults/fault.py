@@ -7,6 +7,7 @@ from pathlib import Path
 
 from cluster import Cluster
 from disks import Disks
+from guest import Guest
 from page import Failure
 from setups import Service
 
@@ -47,7 +48,8 @@ class Scene:
         self.host = cluster.lab.host(node)
         self.other = cluster.lab.host(other)
         self.seconds = seconds
-        self.init = self.host.init()
+        self.is_guest = isinstance(self.host, Guest)
+        self.init = "" if self.is_guest else self.host.init()
         self.repair_began = time.monotonic()
 
     def path(self, name: str) -> Path:
@@ -58,6 +60,9 @@ class Scene:
         return self.cluster.run(self.host.name, line)
 
     def is_same_boot(self) -> bool:
+        if self.is_guest:
+            # Its processes are hidden from this machine, but no set-up can fence a guest.
+            return bool(self.host.group.runs())
         try:
             return bool(self.host.init() == self.init)
         except Failure:

@@ -9,7 +9,7 @@ from fault import ENDS_SERVICE, HARMLESS, SLOWS, STALLS, TURNS_AWAY, Fault, Scen
 from limits import FIFTH_OF_A_CPU, NO_PROCESS, limited
 from page import Failure
 from processes import Group
-from setups import HAPROXY, POSTGRESQL
+from setups import HAPROXY, NGINX, POSTGRESQL
 
 # A process that waits for a frozen file system cannot be killed. So the disk thaws when its host loses power, and also when the runner
 # dies, which ends this script's input.
@@ -81,7 +81,7 @@ def load(scene: Scene) -> None:
 
 FAULTS = [
     Fault("disk-hung", "The data disk hangs", hang_disk, 60, STALLS),
-    Fault("disk-full", "The disk is full", fill_disk, 25, ENDS_SERVICE, {HAPROXY: HARMLESS}),
+    Fault("disk-full", "The disk is full", fill_disk, 25, ENDS_SERVICE, {HAPROXY: HARMLESS, NGINX: HARMLESS}),
     # PostgreSQL needs a process for each new connection.
     Fault("no-process", "The machine can start no process", forbid_processes, 15, HARMLESS, {POSTGRESQL: TURNS_AWAY}),
     Fault("lookups-hung", "Look-ups of users and hosts hang on both nodes", hang_lookups, 45, HARMLESS, is_everywhere=True),

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from fault import Loss
 from observation import NEW, Incident, Observation, Status
 from pauses import OUTAGE_SECONDS, Pause, kept_clients, lost_seconds, outages, pauses
-from table import MARGIN_SECONDS, Cell, Outcome
+from table import MARGIN_SECONDS, Cell, Outcome, Struck
 
 KEPT_INTERVAL = 0.1
 
@@ -28,6 +28,7 @@ def clients(cell: Cell, seen: Observation) -> Iterator[str]:
     if lost > allowed:
         yield f"New connections got no answer for {lost:.1f} s, and {allowed:.1f} s are allowed."
     yield from kept_connections(cell, seen)
+    yield from missed_connections(cell, seen)
     least, most = cell.outcome.value
     if not least <= len(seen.moves) <= most:
         yield f"The VIP moved {len(seen.moves)} times, and the cell says {cell.outcome.name.lower()}."
@@ -36,7 +37,26 @@ def clients(cell: Cell, seen: Observation) -> Iterator[str]:
         yield f"The cluster has switched off {', '.join(seen.fenced)}."
 
 
+def missed_connections(cell: Cell, seen: Observation) -> Iterator[str]:
+    """The other real server keeps answering, so the clients of a broken one leave no pause between the answers."""
+    if cell.struck is not Struck.SERVER:
+        return
+    misses = [at for at in seen.misses if seen.began <= at <= seen.ended]
+    lost = max(misses, default=0) - min(misses, default=0)
+    allowed = allowed_seconds(cell, seen, cell.single.new)
+    if lost > allowed:
+        yield f"Some new connections got no answer for {lost:.1f} s, and {allowed:.1f} s are allowed."
+
+
+def has_changed_server(cell: Cell, seen: Observation) -> bool:
+    """Taking a real server out is a failover for its clients, which may cost their open connections."""
+    servers = {answer.server for answer in seen.answers if answer.client != NEW and seen.struck < answer.at < seen.repair_began}
+    return cell.struck is Struck.SERVER and bool(servers - {seen.node})
+
+
 def kept_connections(cell: Cell, seen: Observation) -> Iterator[str]:
+    if has_changed_server(cell, seen):
+        return
     has_failed_over = bool(seen.moves) and cell.outcome is not Outcome.STAYS
     if has_failed_over or cell.single.kept is Loss.BREAKS:
         return

@@ -2,6 +2,7 @@
 from collections.abc import Callable
 
 from fault import DROPS_PACKETS, HARMLESS, Fault, Scene
+from setups import VIP
 from switch import dropping, ports
 
 
@@ -37,6 +38,12 @@ def close_port(scene: Scene) -> None:
     scene.repair("nft delete table ip fault")
 
 
+def drop_forwarded(scene: Scene) -> None:
+    """As a switch does that lets a machine send only from its own addresses. The checks come from one of those."""
+    with dropping(scene.lab, sent_by=ports(scene.host)[:1], sent_to=[], only=f"ip daddr {VIP} ip saddr != {scene.host.addresses[0]}"):
+        scene.last()
+
+
 FAULTS = [
     Fault("cable", "The cable to the clients' network is pulled", pull_cable("eth0"), 25, DROPS_PACKETS),
     Fault("second-cable", "The cable of the second heartbeat path is pulled", pull_cable("eth1"), 25, HARMLESS),
@@ -46,4 +53,6 @@ FAULTS = [
     Fault("network-pause", "All links drop all frames for 5 s", pause_network, 5, DROPS_PACKETS, is_everywhere=True),
     # The nodes test a backup node's ports about once a minute.
     Fault("closed-port", "A firewall closes the service's port", close_port, 75, DROPS_PACKETS),
+    Fault("not-forwarded", "The director's checks pass, but the switch drops the packets that it forwards", drop_forwarded, 60,
+          DROPS_PACKETS),
 ]

@@ -74,6 +74,7 @@ class Observation:
     ended: float = 0
     answers: list[Answer] = field(default_factory=list)
     breaks: list[Break] = field(default_factory=list)
+    misses: list[float] = field(default_factory=list)  # when each new connection began that got no answer
     moves: list[Move] = field(default_factory=list)
     fenced: list[str] = field(default_factory=list)
     rows: list[int] | None = None  # None if they could not be read, or the service stores none

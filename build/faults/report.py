@@ -2,7 +2,7 @@
 from judge import KEPT_INTERVAL, objections
 from observation import NEW, Observation
 from pauses import kept_clients, lost_seconds
-from table import Cell
+from table import Cell, Struck
 
 
 class Report:
@@ -33,6 +33,7 @@ class Report:
         kept = max(lost_seconds(seen, client, KEPT_INTERVAL) for client in kept_clients(seen))
         facts = [f"In a fault of {seen.repaired - seen.struck:.0f} s on {seen.node}, new connections lost {new:.1f} s",
                  f"open ones {kept:.1f} s",
+                 *([f"{len(seen.misses)} new ones failed"] if self.cell.struck is Struck.SERVER else []),
                  *(f"move to {move.target} after {move.at - seen.struck:.1f} s" for move in seen.moves),
                  *(f"{node} fenced" for node in seen.fenced)]
         return ", ".join(facts) + "."

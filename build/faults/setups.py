@@ -20,6 +20,7 @@ class Service:
 
 
 HAPROXY = Service("web", 80, "pgrep -x haproxy", start="systemctl start haproxy")
+NGINX = Service("web", 80, "pgrep -x nginx", start="systemctl start nginx")
 SHOP = Service("web", 80, "pgrep -x shop", data="/srv/data")
 POSTGRESQL = Service("postgresql", 5432, "pgrep -o -x postgres; pgrep -x postgres", data="/var/lib/postgresql",
                      kept_connections=8, request_seconds=0.25)
@@ -33,6 +34,7 @@ class Setup:
     service: Service
     candidates: list[str]  # the nodes that may have the VIP
     witnesses: list[str] = field(default_factory=list)
+    real_servers: list[str] = field(default_factory=list)  # they run the service in place of the nodes
     disks: dict[str, str] = field(default_factory=dict)  # the name of each host's data disk
     has_portal: bool = False
     preferred: str = ""  # the node to which the VIP returns
@@ -56,6 +58,10 @@ SETUPS = {setup.name: setup for setup in [
           HAPROXY, ["lb1", "lb2"]),
     Setup("portal", "An HAProxy pair with a portal", "This is the same pair after you [add a portal](everyday.md#add-a-portal).",
           HAPROXY, ["lb1", "lb2"], has_portal=True),
+    Setup("lvs", "An LVS pair with a portal",
+          "This is [the guide's](guides/lvs.md) pair with direct routing and two real servers. The test's directors lack the VIP filter, "
+          "so their failovers take [4 s longer](quorum.md#safety) than on a usual kernel.", NGINX, ["lb1", "lb2"],
+          real_servers=["web1", "web2"], has_portal=True),
     Setup("service", "A service on three nodes",
           "The group has [a mount, a systemd unit and a VIP](resources.md), and no check. The nodes share the disk, and have two "
           "heartbeat paths and [fence devices](fencing.md#fence-devices).", SHOP, ["app1", "app2", "app3"],

@@ -11,14 +11,15 @@ def ports(*hosts: Host) -> list[str]:
     return [port for host in hosts for port, _, _ in host.links()]
 
 
-def chain(hook: str, direction: str, names: list[str]) -> str:
-    rules = "".join(f'{direction} "{name}" drop; ' for name in names)
+def chain(hook: str, direction: str, names: list[str], only: str) -> str:
+    rules = "".join(f'{direction} "{name}" {only} drop; ' for name in names)
     return f"chain {hook} {{ type filter hook {hook} priority 0; {rules}}};"
 
 
 @contextlib.contextmanager
-def dropping(lab: Lab, sent_by: list[str], sent_to: list[str]) -> Iterator[None]:
-    chains = chain("prerouting", "iifname", sent_by) + chain("postrouting", "oifname", sent_to)
+def dropping(lab: Lab, sent_by: list[str], sent_to: list[str], only: str = "") -> Iterator[None]:
+    """An expression of nftables can select some of the frames."""
+    chains = chain("prerouting", "iifname", sent_by, only) + chain("postrouting", "oifname", sent_to, only)
     run(*lab.in_router("nft", f"table bridge fault {{ {chains} }}"))
     try:
         yield

@@ -22,6 +22,7 @@ class Struck(enum.Enum):
     ACTIVE = "active"
     BACKUP = "backup"
     ALONE = "alone"
+    SERVER = "server"
 
 
 class Outcome(enum.Enum):

@@ -68,6 +68,8 @@ class Traffic:
         fields = json.loads(line)
         if "error" in fields:
             self.seen.breaks.append(Break(**fields))
+        elif "missed" in fields:
+            self.seen.misses.append(fields["missed"])
         else:
             self.seen.answers.append(Answer(**fields))
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from cluster import Cluster
 from fault import Scene
 from installation import Installation
-from observation import Observation, Status
+from observation import NEW, Observation, Status
 from page import Failure
 from processes import wait_for
 from table import Cell, Struck
@@ -73,8 +73,17 @@ class Trial:
         wait_for(START_SECONDS, self.traffic.is_served, "The client is not served before the fault.")
         if self.traffic.active != active:
             raise Failure("The VIP has moved before the fault.")
-        node, other = (backups[0], active) if self.cell.struck is Struck.BACKUP else (active, backups[0])
+        return self.scene(active, backups[0])
+
+    def scene(self, active: str, backup: str) -> Scene:
+        pairs = {Struck.BACKUP: [backup, active], Struck.SERVER: self.real_servers()}
+        node, other = pairs.get(self.cell.struck, [active, backup])
         return Scene(self.cluster, self.installation.disks, node, other, self.cell.fault.seconds)
+
+    def real_servers(self) -> list[str]:
+        """The one that has the open connection comes first."""
+        busy = next(answer.server for answer in reversed(self.seen.answers) if answer.client != NEW)
+        return sorted(self.cell.setup.real_servers, key=lambda server: server != busy)
 
     def take_out(self, nodes: list[str]) -> None:
         """Waits for the alert about that too, so that it does not count as the fault's."""
