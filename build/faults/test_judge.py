@@ -11,6 +11,7 @@ from table import Cell, Table, check, read_cell
 FAILOVER = read_cell(SETUPS["service"], "power-loss active 3 failover node-lost node-dead - holds")
 OUTAGE = read_cell(SETUPS["service"], "cable alone single stays no-carrier condition - holds")
 HARMLESS = read_cell(SETUPS["service"], "systemd-hung active single stays - - - holds")
+SERVER = read_cell(SETUPS["lvs"], "hung server 16 stays - - - holds")
 
 
 def observation(pause: float, successor: str = "app1") -> Observation:
@@ -59,6 +60,12 @@ class JudgeTests(unittest.TestCase):
     def test_a_service_that_never_returns(self) -> None:
         seen = observation(0)
         self.expect(HARMLESS, replace(seen, answers=[answer for answer in seen.answers if answer.at < 55]), "clients")
+
+    def test_the_clients_of_a_broken_real_server(self) -> None:
+        seen = replace(observation(0, "app2"), breaks=[Break("kept0", 20, "reset")])
+        self.expect(SERVER, replace(seen, misses=[10.1, 25]))
+        self.expect(SERVER, replace(seen, misses=[10.1, 27]), "clients")
+        self.expect(SERVER, replace(seen, answers=observation(0).answers), "clients")
 
     def test_data(self) -> None:
         seen = failover()
