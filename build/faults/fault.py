@@ -101,6 +101,7 @@ class Fault:
     is_planned: bool = False
     is_stun: bool = False
     is_everywhere: bool = False  # it strikes all nodes, so the status may name any
+    prelude: Callable[[Scene], None] | None = None  # it is not judged, and the cluster must be healthy again after it
 
     def cost(self, service: Service) -> Cost:
         return self.other_costs.get(service, self.usual_cost)

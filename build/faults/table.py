@@ -3,16 +3,19 @@ import enum
 import re
 from dataclasses import dataclass
 
+import clock_faults
 import host_faults
 import machine_faults
 import network_faults
 import service_faults
+import stop_faults
 from fault import HARMLESS, Cost, Fault
 from page import Failure
 from setups import HERE, SETUPS, Setup
 
 FILE = HERE / "expected.txt"
-FAULTS = {fault.name: fault for kind in (machine_faults, network_faults, service_faults, host_faults) for fault in kind.FAULTS}
+KINDS = (machine_faults, clock_faults, network_faults, service_faults, stop_faults, host_faults)
+FAULTS = {fault.name: fault for kind in KINDS for fault in kind.FAULTS}
 COLUMNS = ["clients", "data", "status", "inbox", "record"]
 # Clients may fare this much worse than on a single machine.
 MARGIN_SECONDS = 1

@@ -63,19 +63,25 @@ class Trial:
     def set_scene(self) -> Scene:
         if preferred := self.cell.setup.preferred:
             wait_for(START_SECONDS, lambda: self.traffic.active == preferred, f"The VIP does not go to {preferred}.")
+        if prelude := self.cell.fault.prelude:
+            self.play_prelude(prelude)
         active = self.traffic.active
-        backups = [node for node in self.cell.setup.candidates if node != active]
         if self.cell.struck is Struck.ALONE:
-            self.take_out(backups)
+            self.take_out(self.backups())
         time.sleep(CALM_SECONDS - LEAD_SECONDS)
         if self.cell.struck is not Struck.ALONE:
             self.await_health()
         wait_for(START_SECONDS, self.traffic.is_served, "The client is not served before the fault.")
         if self.traffic.active != active:
             raise Failure("The VIP has moved before the fault.")
-        return self.scene(active, backups[0])
+        return self.scene()
 
-    def scene(self, active: str, backup: str) -> Scene:
+    def backups(self) -> list[str]:
+        return [node for node in self.cell.setup.candidates if node != self.traffic.active]
+
+    def scene(self) -> Scene:
+        active = self.traffic.active
+        backup = self.backups()[0]
         pairs = {Struck.BACKUP: [backup, active], Struck.SERVER: self.real_servers()}
         node, other = pairs.get(self.cell.struck, [active, backup])
         return Scene(self.cluster, self.installation.disks, node, other, self.cell.fault.seconds)
@@ -84,6 +90,13 @@ class Trial:
         """The one that has the open connection comes first."""
         busy = next(answer.server for answer in reversed(self.seen.answers) if answer.client != NEW)
         return sorted(self.cell.setup.real_servers, key=lambda server: server != busy)
+
+    def play_prelude(self, prelude: Callable[[Scene], None]) -> None:
+        """Waits for the end of its alert too, so that this does not count as the fault's."""
+        began = time.monotonic()
+        prelude(self.scene())
+        self.await_health()
+        within(DELIVERY_SECONDS, lambda: all(message.kind != "problem" for message in self.cluster.messages(began)[-1:]))
 
     def take_out(self, nodes: list[str]) -> None:
         """Waits for the alert about that too, so that it does not count as the fault's."""
