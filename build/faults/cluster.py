@@ -20,6 +20,11 @@ def is_since(moment: str, began: float) -> bool:
     return time.time() - datetime.fromisoformat(moment).timestamp() <= time.monotonic() - began
 
 
+def has_ended_since(outage: dict[str, Any], began: float) -> bool:
+    """Its start is the earliest that is possible, which can be long before the fault."""
+    return is_since(outage["startedAt"], began - outage["durationMs"] / 1000)
+
+
 def seconds(milliseconds: float | None) -> float | None:
     return None if milliseconds is None else milliseconds / 1000
 
@@ -71,7 +76,7 @@ class Cluster:
         """Only a portal lists an outage in which nothing has moved or restarted. It gives the high end of the downtime."""
         history = json.loads(self.run(PORTAL, "clusterportal availability -o json"))
         return [Incident(None, None, outage["cause"]["code"], 0, seconds(outage["durationMs"]))
-                for item in history["items"] for outage in item["outages"] if is_since(outage["startedAt"], began)]
+                for item in history["items"] for outage in item["outages"] if has_ended_since(outage, began)]
 
     def events(self, desk: str, began: float) -> str:
         return self.run(desk, f"clusterportal events --since {time.monotonic() - began:.0f}s")
