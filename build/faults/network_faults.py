@@ -31,7 +31,18 @@ def pause_network(scene: Scene) -> None:
         scene.last()
 
 
+def close_port_of_guest(scene: Scene) -> None:
+    """User-mode Linux cannot filter with nftables."""
+    rule = f"INPUT -i eth0 -p tcp --dport {scene.service.port} -j DROP"
+    scene.run(f"iptables -I {rule}")
+    scene.last()
+    scene.repair(f"iptables -D {rule}")
+
+
 def close_port(scene: Scene) -> None:
+    if scene.is_guest:
+        close_port_of_guest(scene)
+        return
     rule = f'iifname "eth0" tcp dport {scene.service.port} drop'
     scene.run(f"nft 'table ip fault {{ chain input {{ type filter hook input priority 0; {rule}; }}; }}'")
     scene.last()
