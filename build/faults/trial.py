@@ -68,6 +68,8 @@ class Trial:
         active = self.traffic.active
         if self.cell.struck is Struck.ALONE:
             self.take_out(self.backups())
+        if self.cell.struck is Struck.SERVER:
+            wait_for(START_SECONDS, self.is_balanced, "A real server gets no new connections before the fault.")
         time.sleep(CALM_SECONDS - LEAD_SECONDS)
         if self.cell.struck is not Struck.ALONE:
             self.await_health()
@@ -85,6 +87,11 @@ class Trial:
         pairs = {Struck.BACKUP: [backup, active], Struck.SERVER: self.real_servers()}
         node, other = pairs.get(self.cell.struck, [active, backup])
         return Scene(self.cluster, self.installation.disks, node, other, self.cell.fault.seconds)
+
+    def is_balanced(self) -> bool:
+        """The scheduler wlc at first sends no new connection to the server that has the open one."""
+        servers = {answer.server for answer in self.seen.answers[-40:] if answer.client == NEW}
+        return servers == set(self.cell.setup.real_servers)
 
     def real_servers(self) -> list[str]:
         """The one that has the open connection comes first."""
