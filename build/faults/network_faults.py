@@ -2,6 +2,7 @@
 from collections.abc import Callable
 
 from fault import DROPS_PACKETS, HARMLESS, Fault, Scene
+from setups import VIP
 from switch import dropping, ports
 
 
@@ -30,11 +31,28 @@ def pause_network(scene: Scene) -> None:
         scene.last()
 
 
+def close_port_of_guest(scene: Scene) -> None:
+    """User-mode Linux cannot filter with nftables."""
+    rule = f"INPUT -i eth0 -p tcp --dport {scene.service.port} -j DROP"
+    scene.run(f"iptables -I {rule}")
+    scene.last()
+    scene.repair(f"iptables -D {rule}")
+
+
 def close_port(scene: Scene) -> None:
+    if scene.is_guest:
+        close_port_of_guest(scene)
+        return
     rule = f'iifname "eth0" tcp dport {scene.service.port} drop'
     scene.run(f"nft 'table ip fault {{ chain input {{ type filter hook input priority 0; {rule}; }}; }}'")
     scene.last()
     scene.repair("nft delete table ip fault")
+
+
+def drop_forwarded(scene: Scene) -> None:
+    """As a switch does that lets a machine send only from its own addresses. The checks come from one of those."""
+    with dropping(scene.lab, sent_by=ports(scene.host)[:1], sent_to=[], only=f"ip daddr {VIP} ip saddr != {scene.host.addresses[0]}"):
+        scene.last()
 
 
 FAULTS = [
@@ -46,4 +64,6 @@ FAULTS = [
     Fault("network-pause", "All links drop all frames for 5 s", pause_network, 5, DROPS_PACKETS, is_everywhere=True),
     # The nodes test a backup node's ports about once a minute.
     Fault("closed-port", "A firewall closes the service's port", close_port, 75, DROPS_PACKETS),
+    Fault("not-forwarded", "The director's checks pass, but the switch drops the packets that it forwards", drop_forwarded, 60,
+          DROPS_PACKETS),
 ]
