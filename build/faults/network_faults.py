@@ -1,8 +1,8 @@
 """Faults of cables, switches and firewalls."""
 from collections.abc import Callable
 
-from fault import DROPS_PACKETS, HARMLESS, Fault, Scene
-from setups import VIP
+from fault import DROPS_PACKETS, ENDS_SERVICE, HARMLESS, Fault, Scene
+from setups import HAPROXY, VIP
 from switch import dropping, ports
 
 
@@ -62,8 +62,8 @@ FAULTS = [
     Fault("deaf", "The switch port delivers nothing to the machine", silence_port(False, True), 25, DROPS_PACKETS),
     Fault("mute", "The switch port accepts nothing from the machine", silence_port(True, False), 25, DROPS_PACKETS),
     Fault("network-pause", "All links drop all frames for 5 s", pause_network, 5, DROPS_PACKETS, is_everywhere=True),
-    # The nodes test a backup node's ports about once a minute.
-    Fault("closed-port", "A firewall closes the service's port", close_port, 75, DROPS_PACKETS),
+    # The nodes test a backup node's ports about once a minute. HAProxy closes a connection that has been silent for 50 s.
+    Fault("closed-port", "A firewall closes the service's port", close_port, 75, DROPS_PACKETS, {HAPROXY: ENDS_SERVICE}),
     Fault("not-forwarded", "The director's checks pass, but the switch drops the packets that it forwards", drop_forwarded, 60,
           DROPS_PACKETS),
 ]
