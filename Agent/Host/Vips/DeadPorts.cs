@@ -120,8 +120,9 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
             TellLoop(port, isDead: port.IsDead && contact == Contact.Partial);
         }
 
-        keeper.KeepQuiet(_ports.Where(port => port.IsQuiet).SelectMany(port => port.Link.Vips).ToHashSet());
+        // In this order, a quiet VIP still has its obstacle, so another look follows and ends the quiet.
         Publish(isAlone: _contact == Contact.Alone);
+        keeper.KeepQuiet(_ports.Where(port => port.IsQuiet).SelectMany(port => port.Link.Vips).ToHashSet());
         lock (_lock)
         {
             _isLooking = _ports.Count > 0 && (_contact != Contact.Whole || _obstacles.Count > 0);

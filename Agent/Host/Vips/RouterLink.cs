@@ -40,9 +40,9 @@ internal sealed record RouterLink(string Name, IPAddress Router, IReadOnlyList<I
     /// <summary>The router is asked twice, because a frame may be lost.</summary>
     public bool NeighbourAnswers(IKernel kernel) => AnyAnswers(kernel, [Router]) || AnyAnswers(kernel, [Router, .. Peers]);
 
-    /// <summary>Null: the interface has lost its carrier or its default route.</summary>
-    public ulong? ReceivedFrames(IVipClient client) =>
-        client.PathsTo(FarAway).FirstOrDefault(path => path is { Link.Carrier: true } && path.Link.Name == Name)?.Received;
+    /// <summary>Null: the interface has lost its carrier, or the default route leads elsewhere by now.</summary>
+    public ulong? ReceivedFrames(IVipClient client) => client.PathsTo(FarAway)
+        .FirstOrDefault(path => path is { Link.Carrier: true } && path.Link.Name == Name && Router.Equals(path.Gateway))?.Received;
 
     private static bool IsWatched(IpResource vip, Group group) =>
         vip is { Exclusive: true, TrackCarrier: not false } && !group.IsInCloud(vip);

@@ -8,13 +8,12 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 internal static class RemovedGroupRules
 {
     public static IEnumerable<Finding> Of(ClusterView view) =>
-        from node in view.Reports
-        from report in node.Groups
-        where report.State == GroupState.Blocked && view.Group(report.Group) is null
-        group (node.Node, report.Error) by report.Group into blocked
+        from blocked in view.Reports.SelectMany(node => node.Groups, (node, report) => (node.Node, Report: report))
+            .Where(one => one.Report.State == GroupState.Blocked && view.Group(one.Report.Group) is null)
+            .GroupBy(one => one.Report.Group, StringComparer.Ordinal)
         let nodes = blocked.Select(one => one.Node).ToList()
         let names = Finding.Names(nodes)
-        let error = Sentence.Reported(blocked.First().Error)
+        let error = Sentence.Reported(blocked.First().Report.Error)
         select new Finding(ProblemCode.GroupFailed, Warning, SubjectKind.Group, blocked.Key,
             $"The removed group {blocked.Key} may still run on {names}, because its stop has failed: {error}",
             ProblemRemedies.CleanUp(blocked.Key, names))

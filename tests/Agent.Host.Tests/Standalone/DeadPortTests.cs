@@ -8,7 +8,9 @@ public sealed class DeadPortTests : IDisposable
 {
     private const int Router = 3;
 
-    private ServingPair Pair { get; } = new(ipv6: false);
+    private bool _isIpv6;
+
+    private ServingPair Pair => field ??= new(_isIpv6);
 
     public void Dispose() => Pair.Dispose();
 
@@ -20,6 +22,15 @@ public sealed class DeadPortTests : IDisposable
 
     [RootFact]
     public void The_standby_takes_over_from_a_deaf_owner() => FailOverAndRepair(() => Pair.Network.DropFramesTo(1));
+
+    [RootFact]
+    public void The_standby_takes_over_from_a_deaf_owner_whose_router_is_link_local()
+    {
+        _isIpv6 = true;
+        Pair.Run(Router, "ip address add fe80::3/64 dev eth0 nodad");
+
+        FailOverAndRepair(() => Pair.Network.DropFramesTo(1));
+    }
 
     [RootFact]
     public void A_deaf_standby_does_not_draw_the_clients()
@@ -104,8 +115,9 @@ public sealed class DeadPortTests : IDisposable
 
     private void Form()
     {
-        Pair.Run(1, $"ip route add default via {Pair.Address(Router)}");
-        Pair.Run(2, $"ip route add default via {Pair.Address(Router)}");
+        var route = $"ip route add default via {(_isIpv6 ? "fe80::3" : Pair.Address(Router))} dev eth0";
+        Pair.Run(1, route);
+        Pair.Run(2, route);
         Pair.Form();
         Assert.Equal(1, Pair.Session(requests: 10));
     }
