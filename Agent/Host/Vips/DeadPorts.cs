@@ -88,7 +88,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
 
     private bool IsSurveyDue(ClusterTopology topology) => LeaseClock.Now >= _surveyAt || !ReferenceEquals(topology, _surveyedIn);
 
-    /// <summary>A router that ignores probes is left out, because its silence says nothing.</summary>
+    /// <summary>A router that does not answer is left out, unless it did before and the port may have just died.</summary>
     private void Survey(ClusterTopology topology)
     {
         if (_obstacles.Count > 0)
@@ -96,10 +96,9 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
         try
         {
             using var client = openClient();
-            var kernel = state.Host.Kernel;
             var known = _ports.ConvertAll(port => port.Link.Router);
-            var links = RouterLink.AllOf(state.Node, topology, kernel, client);
-            _ports = [.. links.Where(link => link.RouterAnswers(kernel) || (known.Contains(link.Router) && MayHaveJustDied(link)))
+            var links = RouterLink.AllOf(state.Node, topology, state.Host.Kernel, client);
+            _ports = [.. links.Where(link => link.RouterAnswers(client) || (known.Contains(link.Router) && !link.NeighbourAnswers(client)))
                 .Select(link => new SwitchPort(link))];
         }
         catch (KernelException)
@@ -107,9 +106,6 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
             _ports = [];
         }
     }
-
-    /// <summary>Its peers are silent too, or it has none there.</summary>
-    private bool MayHaveJustDied(RouterLink link) => !link.NeighbourAnswers(state.Host.Kernel);
 
     private void Look()
     {
@@ -142,7 +138,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
         try
         {
             using var client = openClient();
-            port.Probe(state.Host.Kernel, client, isAlone: contact == Contact.Alone);
+            port.Probe(client, isAlone: contact == Contact.Alone);
         }
         catch (KernelException)
         {

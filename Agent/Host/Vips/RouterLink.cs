@@ -6,8 +6,10 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>An interface with VIPs and a default router. A neighbour's answer shows that frames pass its switch port both ways.</summary>
+/// <param name="Source">This node's address there. A request from a VIP would announce it.</param>
 /// <param name="Peers">The addresses of some other nodes on its network.</param>
-internal sealed record RouterLink(string Name, IPAddress Router, IReadOnlyList<IPAddress> Peers, IReadOnlySet<IPAddress> Vips)
+internal sealed record RouterLink(
+    string Name, IPAddress Router, IPAddress Source, IReadOnlyList<IPAddress> Peers, IReadOnlySet<IPAddress> Vips)
 {
     /// <summary>A switch with dynamic ARP inspection disables a port above 15 packets a second.</summary>
     private const int MostPeers = 2;
@@ -29,23 +31,28 @@ internal sealed record RouterLink(string Name, IPAddress Router, IReadOnlyList<I
             .ToLookup(peer => peer.Second!.Link.Name, peer => peer.First, StringComparer.Ordinal);
         var ofCluster = peers.Union(AcceptedVips.Declared(topology)).ToHashSet();
         var links = from path in client.PathsTo(FarAway).OfType<ClientPath>()
-                    where path.Gateway is { } gateway && !ofCluster.Contains(gateway) && places.Contains(path.Link.Name)
+                    where path is { Gateway: { } gateway, Source: { } source } && !ofCluster.Overlaps([gateway, source])
                     let name = path.Link.Name
-                    select new RouterLink(name, path.Gateway!, [.. onLink[name].Take(MostPeers)], places[name].ToHashSet());
+                    where places.Contains(name)
+                    let neighbours = onLink[name].Where(peer => peer.AddressFamily == path.Gateway!.AddressFamily).Take(MostPeers)
+                    select new RouterLink(name, path.Gateway!, path.Source!, [.. neighbours], places[name].ToHashSet());
         return [.. links.DistinctBy(link => link.Name, StringComparer.Ordinal)];
     }
 
-    public bool RouterAnswers(IKernel kernel) => AnyAnswers(kernel, [Router]) || AnyAnswers(kernel, [Router]);
+    public bool RouterAnswers(IVipClient client) => AnyAnswers(client, [Router]) || AnyAnswers(client, [Router]);
 
     /// <summary>The router is asked twice, because a frame may be lost.</summary>
-    public bool NeighbourAnswers(IKernel kernel) => AnyAnswers(kernel, [Router]) || AnyAnswers(kernel, [Router, .. Peers]);
+    public bool NeighbourAnswers(IVipClient client) => AnyAnswers(client, [Router]) || AnyAnswers(client, [Router, .. Peers]);
 
-    /// <summary>Null: the interface has lost its carrier, or the default route leads elsewhere by now.</summary>
-    public ulong? ReceivedFrames(IVipClient client) => client.PathsTo(FarAway)
-        .FirstOrDefault(path => path is { Link.Carrier: true } && path.Link.Name == Name && Router.Equals(path.Gateway))?.Received;
+    /// <summary>Null: the interface has lost its carrier, or the default route is another by now.</summary>
+    public ClientPath? Path(IVipClient client) => client.PathsTo(FarAway).FirstOrDefault(path =>
+        path is { Link.Carrier: true } && path.Link.Name == Name && Router.Equals(path.Gateway) && Source.Equals(path.Source));
 
     private static bool IsWatched(IpResource vip, Group group) =>
         vip is { Exclusive: true, TrackCarrier: not false } && !group.IsInCloud(vip);
 
-    private bool AnyAnswers(IKernel kernel, IReadOnlyList<IPAddress> asked) => kernel.Announcer.LookUp(Name, asked, AnswerWait).Count > 0;
+    /// <summary>A question that this host has refused to send shows nothing against the port.</summary>
+    private bool AnyAnswers(IVipClient client, List<IPAddress> asked) => Path(client) is { } path
+        && client.Ask(asked.ConvertAll(address => new VipQuery(address, path, IsEcho: false)), AnswerWait)
+            .Any(answer => answer.Answered || answer.Refusal is not null);
 }

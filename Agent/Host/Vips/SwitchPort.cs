@@ -33,10 +33,10 @@ internal sealed class SwitchPort(RouterLink link)
     /// <value>The loop has been told that it is dead.</value>
     public bool IsReported { get; set; }
 
-    public void Probe(IKernel kernel, IVipClient client, bool isAlone)
+    public void Probe(IVipClient client, bool isAlone)
     {
-        var before = _framesBeforeSilence ?? link.ReceivedFrames(client);
-        if (before is null || link.NeighbourAnswers(kernel))
+        var before = _framesBeforeSilence ?? link.Path(client)?.Received;
+        if (link.NeighbourAnswers(client) || link.Path(client) is not { } after)
         {
             EndSilence();
             return;
@@ -44,7 +44,7 @@ internal sealed class SwitchPort(RouterLink link)
 
         _silentSince = Instant.Min(_silentSince, LeaseClock.Now);
         _framesBeforeSilence = before;
-        _isDeaf = link.ReceivedFrames(client) == before;
+        _isDeaf = after.Received == before;
         _quietUntil = isAlone ? Instant.Never : Instant.Past;
         _marksUntil = LeaseClock.Now + Merging;
     }

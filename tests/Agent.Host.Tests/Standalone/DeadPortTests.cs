@@ -18,7 +18,13 @@ public sealed class DeadPortTests : IDisposable
     public void The_VIP_stays_with_its_clients_when_a_silent_owner_returns() => FailOverAndRepair(() => Pair.Network.Isolate(1));
 
     [RootFact]
-    public void The_VIP_stays_with_its_clients_when_a_mute_owner_returns() => FailOverAndRepair(() => Pair.Network.DropFramesFrom(1));
+    public void The_VIP_stays_with_its_clients_when_a_mute_owner_returns() => FailOverAndRepair(() =>
+    {
+        Pair.Network.DropFramesFrom(1);
+        // The router's own requests still arrive, and are no answers.
+        Pair.Run(Router, $"for i in $(seq 100); do ip neigh replace {Pair.Address(99)} dev eth0 use; sleep 0.1; "
+            + $"ip neigh delete {Pair.Address(99)} dev eth0; done >/dev/null 2>&1 </dev/null &");
+    });
 
     [RootFact]
     public void The_standby_takes_over_from_a_deaf_owner() => FailOverAndRepair(() => Pair.Network.DropFramesTo(1));
