@@ -241,7 +241,9 @@ public static class ProblemCode
     /// <manual severity="critical" subject="group" details="quorum.md#a-pair-without-heartbeats"/>
     public const string GroupTwice = "group-twice";
 
-    /// <summary>It has a fail count, or is being retried. This is info while the count excludes no node.</summary>
+    /// <summary>
+    /// It has a fail count, is being retried, or was removed and failed to stop. This is info while the count excludes no node.
+    /// </summary>
     /// <manual severity="warning, info" subject="group" details="placement.md#when-a-resource-fails"/>
     public const string GroupFailed = "group-failed";
 
