@@ -19,29 +19,14 @@ public sealed partial class GroupRunner
     public void CarrierLost(string name, ClusterTopology topology)
     {
         _deadPorts.Remove(name);
-        foreach (var run in _runs.Values)
-        {
-            if (run.TrackedVipOn(name) is not { } resource)
-                continue;
-            ReportToPrimaries(run, name, topology);
-            if (GroupServices.StoppingWith(run.Group, topology).Any())
-                ReportCarrier(run, resource, name);
-            else
-                Failed(run, resource, FailureOf(run, resource, name) with { LacksCarrier = true });
-        }
+        LoseLink(name, topology);
     }
 
     /// <summary>Unanswered probes prove less than a lost carrier, so a group fails only if another node can do better.</summary>
     public void PortDied(string name, ClusterTopology topology)
     {
         _deadPorts.Add(name);
-        foreach (var run in _runs.Values)
-        {
-            if (run.TrackedVipOn(name) is not { } resource)
-                continue;
-            ReportToPrimaries(run, name, topology);
-            ReportCarrier(run, resource, name);
-        }
+        LoseLink(name, topology);
     }
 
     /// <summary>The probes also end when the carrier goes, and that loss must stay in force.</summary>
@@ -64,6 +49,20 @@ public sealed partial class GroupRunner
         _withoutCarrier.RemoveWhere(f => f.Interface == name);
         if (_reportedCarriers.Remove(name))
             ports.Answer(new CarrierReturned(name));
+    }
+
+    private void LoseLink(string name, ClusterTopology topology)
+    {
+        foreach (var run in _runs.Values)
+        {
+            if (run.TrackedVipOn(name) is not { } resource)
+                continue;
+            ReportToPrimaries(run, name, topology);
+            if (_deadPorts.Contains(name) || GroupServices.StoppingWith(run.Group, topology).Any())
+                ReportCarrier(run, resource, name);
+            else
+                Failed(run, resource, FailureOf(run, resource, name) with { LacksCarrier = true });
+        }
     }
 
     /// <summary>The planner cannot move a primary for its VIP's group, because the standbys fall behind without that VIP.</summary>
