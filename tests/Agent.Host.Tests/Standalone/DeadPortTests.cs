@@ -43,6 +43,8 @@ public sealed class DeadPortTests : IDisposable
     {
         Form();
 
+        // The switch's end of the cable would send router solicitations of its own, past the bridge's rules.
+        Tool.InNamespace(Pair.Network.Switch, "echo 1 >/proc/sys/net/ipv6/conf/n2e0/disable_ipv6");
         Pair.Network.DropFramesTo(2);
         Assert.Equal(1, Pair.Session(requests: 50));
         Assert.False(Pair.Holds(2));
