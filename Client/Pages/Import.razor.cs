@@ -24,9 +24,10 @@ public sealed partial class Import
     private PortalError? _refusal;
     private InputFile? _chooser;
     private string _pasted = "";
+    private Task _preview = Task.CompletedTask;
     private int _previews;
     private bool _folder;
-    private bool _busy;
+    private bool _isCreating;
     private bool _listening;
     private int _uploads;
 
@@ -38,6 +39,8 @@ public sealed partial class Import
 
     [Inject]
     private IJSRuntime Script { get; set; } = null!;
+
+    private bool IsBusy => _isCreating || _uploads > 0 || !_preview.IsCompleted;
 
     /// <summary>A file chosen before the browser's side of the chooser listens is lost: it opens once a call has been there and back.</summary>
     protected override async Task OnAfterRenderAsync(bool firstRender)
@@ -151,14 +154,14 @@ public sealed partial class Import
     /// <summary>A choice shows its consequence at once; before the first preview there is nothing to show.</summary>
     private Task AgainAsync() => _report is null ? Task.CompletedTask : PreviewAsync();
 
-    private async Task PreviewAsync()
+    private Task PreviewAsync() => _preview = ShowReportAsync();
+
+    private async Task ShowReportAsync()
     {
-        _busy = true;
         var number = ++_previews;
         var answer = await Portal.PreviewImport(_draft.Request());
         if (number != _previews)
             return; // a preview with newer answers has overtaken it
-        _busy = false;
         _refusal = null;
         _error = answer.Error;
         if (answer.Value is not { } report)
@@ -166,14 +169,23 @@ public sealed partial class Import
         _report = report;
         _form = new(report);
         if (_draft.Propose(report.PossibleVoters))
-            await PreviewAsync();
+            await ShowReportAsync();
     }
 
+    /// <summary>Leaving a field starts a preview. If that disabled the button, the click that left the field would be lost.</summary>
     private async Task CreateAsync()
     {
-        _busy = true;
+        _isCreating = true;
+        while (!_preview.IsCompleted)
+            await _preview;
+        if (_form.IsReady)
+            await ImportAsync();
+        _isCreating = false;
+    }
+
+    private async Task ImportAsync()
+    {
         var answer = await Portal.Import(_draft.Request());
-        _busy = false;
         _refusal = answer.Error;
         if (answer.Value is { } created)
             Navigation.NavigateTo(Place.To(created.Name, "map"));

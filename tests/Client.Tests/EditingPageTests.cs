@@ -149,6 +149,34 @@ public sealed class EditingPageTests : Circuit
         Assert.EndsWith("/clusters/lvs/map", Services.GetRequiredService<NavigationManager>().Uri);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_click_on_create_waits_for_the_preview_of_the_last_choice(bool staysPossible)
+    {
+        Portal.Report = ImportSamples.Report();
+        var page = Render<Import>();
+        page.FindComponent<Microsoft.AspNetCore.Components.Forms.InputFile>()
+            .UploadFiles(InputFileContent.CreateFromText("keepalive 2", "ha.cf"));
+        await page.Find("input[maxlength='63']").InputAsync(new ChangeEventArgs { Value = "lvs" });
+        await page.Find(".fields button").ClickAsync(new());
+        var preview = new TaskCompletionSource();
+        Portal.PreviewDelay = preview.Task;
+
+        // A browser drops the click on a button that the choice has disabled a moment before.
+        var choice = page.FindAll("input[type=radio]")[1].ChangeAsync(new ChangeEventArgs { Value = "default" });
+        Assert.False(page.Find("footer button.primary").HasAttribute("disabled"));
+        var click = page.Find("footer button.primary").ClickAsync(new());
+        Assert.True(page.Find("footer button.primary").HasAttribute("disabled"));
+        Assert.DoesNotContain("import lvs", Portal.Calls);
+
+        if (!staysPossible)
+            Portal.Report = Portal.Report with { Problems = [new("/name", "required", "The name is missing.")] };
+        preview.SetResult();
+        await Task.WhenAll(choice, click);
+        Assert.Equal(staysPossible ? 1 : 0, Portal.Calls.Count(call => call == "import lvs"));
+    }
+
     [Fact]
     public void Pasted_text_shows_its_differences_first_and_waits_for_the_takeover_choice()
     {

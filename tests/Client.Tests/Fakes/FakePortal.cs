@@ -262,10 +262,13 @@ public sealed partial class FakePortal : IPortal
         return Task.FromResult(Answers.Ok(new ImportReport { Lines = [], Differences = [new("The advert interval differs.", [])] }));
     }
 
-    public Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default)
+    public Task PreviewDelay { get; set; } = Task.CompletedTask;
+
+    public async Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default)
     {
         Imports.Add(request);
-        return Give("preview " + request.Name, Report ?? ClusterPortal.Shared.Formats.Importer.Read(request));
+        await PreviewDelay;
+        return await Give("preview " + request.Name, Report ?? ClusterPortal.Shared.Formats.Importer.Read(request));
     }
 
     public Task<Answer<ClusterInfo>> Import(ImportRequest request, CancellationToken cancellationToken = default)
