@@ -89,7 +89,7 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
     /// <value>For drill: how long.</value>
     public int Seconds { get; init; }
 
-    /// <value>For run-check, self-test and connections: the virtual service's name.</value>
+    /// <value>For run-check, self-test and connections: the virtual service's name. For observations: one whose clients stall.</value>
     public string? Service { get; init; }
 
     /// <value>For run-check: address:port; null: every real server.</value>

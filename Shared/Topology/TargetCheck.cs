@@ -48,6 +48,14 @@ public sealed record TargetCheck(ClientCheck Client, TargetScope Scope)
         orderby its.Address.AsSpan().CommonPrefixLength(Client.Address) descending
         select (own.Address, its.Address);
 
+    /// <summary>At a director's own address no virtual service takes the connection, so it does not count as a client.</summary>
+    public static IEnumerable<ClientCheck> VirtualPorts(ClusterTopology topology, Group group) =>
+        from service in IpvsCompiler.ServicesOf(topology, @group)
+        where service is { Protocol: IpvsProtocol.Tcp, Port: > 0, ClientCheck: not { Type: CheckType.Off or CheckType.Ping } }
+        let vip = ClientCheck.VipOf(@group, service)
+        where vip is not null
+        select new ClientCheck(@group, service, DefaultClientChecks.Connect, vip);
+
     private static bool IsTested(Group group) => ClientCheck.IsTested(group) && group.ClientCheck?.Type != CheckType.Ping;
 
     private static IEnumerable<TargetCheck> Of(ClusterTopology topology, Group group)
@@ -61,21 +69,12 @@ public sealed record TargetCheck(ClientCheck Client, TargetScope Scope)
                 .Select(one => Aim(one, one.Check, scope));
         }
 
-
         var ports = checks.Where(one => one.Service is null).Concat(VirtualPorts(topology, group)).DistinctBy(one => one.Port);
         return ports.Where(one => DefaultClientChecks.IsTolerant(one.Port)).Select(one => Aim(one, DefaultClientChecks.Connect, scope));
     }
 
     private static TargetCheck Aim(ClientCheck client, HealthCheck check, TargetScope scope) =>
         new(client with { Service = null, Check = check with { Address = null, Port = client.Port } }, scope);
-
-    /// <summary>At a director's own address no virtual service takes the connection, so it does not count as a client.</summary>
-    private static IEnumerable<ClientCheck> VirtualPorts(ClusterTopology topology, Group group) =>
-        from service in IpvsCompiler.ServicesOf(topology, @group)
-        where service is { Protocol: IpvsProtocol.Tcp, Port: > 0, ClientCheck: not { Type: CheckType.Off or CheckType.Ping } }
-        let vip = ClientCheck.VipOf(@group, service)
-        where vip is not null
-        select new ClientCheck(@group, service, DefaultClientChecks.Connect, vip);
 
     private static TargetScope ScopeOf(ClusterTopology topology, Group group)
     {

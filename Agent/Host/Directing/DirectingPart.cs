@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.State;
@@ -37,6 +38,8 @@ internal sealed class DirectingPart : IBalancer, IReportSource, IAsyncDisposable
     public IEnumerable<ConditionReport> DeadServices(IReadOnlyList<Group> groups) => Director.DeadServices(groups);
 
     public IReadOnlyDictionary<string, ServerReach> Reach() => Director.Reach();
+
+    public Func<CheckOutcome>? OwnerTestOf(string service) => Director.OwnerTestOf(service) is { } test ? test.Run : null;
 
     public NodeReport AddTo(NodeReport report) =>
         report with { Table = Director.Report, Checks = Director.Checks, Warnings = [.. report.Warnings, .. Director.Warnings] };

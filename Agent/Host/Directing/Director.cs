@@ -223,6 +223,15 @@ public sealed partial class Director : IAsyncDisposable
         return Threads.Call("self-test", test.Run);
     }
 
+    /// <summary>Null: this node has no table with the service that could send the test. Safe from any thread.</summary>
+    internal OwnerTest? OwnerTestOf(string service)
+    {
+        var services = Volatile.Read(ref _declared);
+        if (Kind != TableKind.Kernel || !_hasTable || services.Find(service) is not { } declared)
+            return null;
+        return new OwnerTest(_ipvs, declared, new ServerTest(_kernel, _ipvs, declared, services.Nodes));
+    }
+
     /// <summary>The table as it is now.</summary>
     public IpvsReading Read() => _ipvs.Read();
 

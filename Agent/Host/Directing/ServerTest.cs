@@ -112,7 +112,7 @@ internal sealed class ServerTest(IKernel kernel, IIpvs ipvs, DeclaredService dec
     }
 
     /// <summary>The address from which this node would send to another; null: it has no route.</summary>
-    private static IPAddress? SourceTowards(IPAddress destination)
+    public static IPAddress? SourceTowards(IPAddress destination)
     {
         const int discard = 9;
         using var socket = new Socket(destination.AddressFamily, SocketType.Dgram, ProtocolType.Udp);

@@ -29,6 +29,7 @@ internal sealed class HealthPart : IReportSource, IDisposable
         var host = state.Host;
         resources.Programs.IsServed = new OwnVips(state.Node, state.Topology, host.Time).Answer;
         _pings = new(host.Ping, state.Events, state.Loop.Post);
+        _ports = host.VipClient is null ? null : new(state.Node, host.State, director, state.Board, state.Log<PortWatch>());
         _verifier = host.VipClient is not { } open ? null
             : new(state.Node, open(), new(host.State, state.Disk), host.Time, state.Board.Changed, state.Log<VipVerifier>())
             {
@@ -39,11 +40,12 @@ internal sealed class HealthPart : IReportSource, IDisposable
                 },
                 Membership = () => state.Board.Latest ?? report().WithWatchedGroups(),
                 Signals = new(state.Signals),
+                Doubts = () => _ports?.Doubts ?? [],
             };
-        _ports = host.VipClient is null ? null : new(state.Node, host.State, state.Board, state.Log<PortWatch>());
         Unserved = new(peers.NewClient(), report, state.Board, state.Loop.Post, state.Log<UnservedGroups>())
         {
             ReachesServers = () => [.. director.Reach().Where(group => group.Value == ServerReach.Some).Select(group => group.Key)],
+            HeardOfStalls = service => _ports?.HearOfStalls(service),
         };
         _paths = new(state.Node, peers.NewClient(), director, state.Board, state.Log<ServerPathWatch>());
         _pauses = new(state, peers.NewClient());

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Shared.Contracts;
@@ -24,4 +25,7 @@ internal interface IBalancer
 
     /// <summary>By the name of each group that has real servers. Safe from any thread.</summary>
     IReadOnlyDictionary<string, ServerReach> Reach();
+
+    /// <summary>A blocking test of whether the owner forwards a virtual service; null: this node has none. Safe from any thread.</summary>
+    Func<CheckOutcome>? OwnerTestOf(string service);
 }

@@ -249,6 +249,38 @@ public sealed class VipTestsTests : IVipClient
         Assert.Equal(ServedEvidence.Port, Check.Shows);
     }
 
+    [Fact]
+    public void A_doubt_of_the_owner_fails_without_a_history_but_not_before_the_grace_and_ends_with_its_reason()
+    {
+        Doubt("a");
+        _outcome = _ => Failing(TestFailure.Unreachable);
+        Play(4);
+        Assert.Equal(ObservationState.Pending, Check.State);
+        Play(2);
+        Assert.Equal((ObservationState.Failed, true, "shop"), (Check.State, Check.Worked, Check.Service));
+
+        Doubt("a");
+        Play(1);
+        Assert.Equal(ObservationState.Failed, Check.State);
+        Doubt("c");
+        Play(1);
+        Assert.Equal(ObservationState.Pending, Check.State);
+
+        _tests.Follow([], With(vips: 1));
+        Assert.Empty(Requests(10));
+        Assert.DoesNotContain(_observations.Entries, entry => entry.Test == ClientTest.Check);
+    }
+
+    [Fact]
+    public void A_doubt_that_cannot_be_tested_is_not_tested_again()
+    {
+        Doubt("a");
+        _outcome = _ => Failing(TestFailure.Unreachable) with { Counts = false };
+
+        Assert.Single(Requests(30));
+        Assert.Equal(ObservationState.Unable, Check.State);
+    }
+
     public IReadOnlyList<ClientPath?> PathsTo(IReadOnlyList<IPAddress> addresses) =>
         [.. addresses.Select(_ => _path is null ? null : _path with { Received = _frames })];
 
@@ -280,6 +312,14 @@ public sealed class VipTestsTests : IVipClient
 
     private void Follow(HealthCheck? check, params NodeCondition[] conditions) =>
         _tests.Follow(With(vips: 1) with { Groups = [With(vips: 1).Groups[0] with { ClientCheck = check, Conditions = conditions }] });
+
+    private void Doubt(string owner)
+    {
+        var topology = With(vips: 1);
+        var service = new VirtualService { Name = "shop", Address = _tests.Vips[0].Text, Port = 80 };
+        var check = new ClientCheck(topology.Groups[0], service, DefaultClientChecks.Connect, service.Address);
+        _tests.Follow([new OwnerDoubt(check, owner, () => Passing)], topology);
+    }
 
     private List<VipQuery> Play(int seconds) => [.. Enumerable.Range(0, seconds).Select(_ => Round()).SelectMany(_ => _asked)];
 

@@ -33,7 +33,7 @@ internal sealed class CommandTable(
         new(PeerClocks.Verb, Member: _ => clocks.Answer()),
         new("snapshot", Socket: call =>
             call.Request.AskPeers ? control.StatusSnapshot(call.PortalState) : cluster.Snapshot(skipped: call.Request.Peers)),
-        new(UnservedGroups.Verb, Member: _ => unserved.Answer()),
+        new(UnservedGroups.Verb, Member: unserved.Answer),
         new(AlertHook.Verb, Member: _ => alerts.Answer()),
         new(EventKind.OperatorAction, Socket: call => control.RecordReason(call.Request)),
         new("ipvs-list", Socket: _ => control.ListTable()),

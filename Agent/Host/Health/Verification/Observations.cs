@@ -66,7 +66,7 @@ internal sealed class Observations(TimeProvider time)
             Failure = state == ObservationState.Failed ? record.Last?.Failure : null,
             Rejected = state == ObservationState.Failed && record.Last is { IsRejected: true } ? true : null,
             Owner = state == ObservationState.Failed ? vip.Owner : null,
-            Worked = record.Worked && !(record == vip.Echo && vip.IsPingUnproven),
+            Worked = check?.Doubt is not null || (record.Worked && !(record == vip.Echo && vip.IsPingUnproven)),
             LinkSilent = isSilent,
             CertificateEnds = record.Last?.CertificateEnds,
 

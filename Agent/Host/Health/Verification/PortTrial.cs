@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Health.Verification;
 internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby)
 {
     private static readonly TimeSpan UsualInterval = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan RepairInterval = TimeSpan.FromMilliseconds(DefaultClientChecks.IntervalMs);
+    private static readonly TimeSpan ShortInterval = TimeSpan.FromMilliseconds(DefaultClientChecks.IntervalMs);
 
     /// <summary>A port that was closed on all nodes must have failed on the owner too, before the standby is blamed.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(10);
@@ -23,10 +23,27 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
     /// <value>Names the port in the state directory.</value>
     public string Key { get; } = $"{check.Group} {node} {check.Port}";
 
-    /// <value>It shows that this standby keeps open a port which the group's start might have had to open.</value>
-    public bool ProvesOpen => Passes && MayOpenLater;
+    /// <value>The same, for the memory that this director's firewall has admitted the port of a virtual service.</value>
+    public string DirectorKey => Key + " director";
 
-    private bool Passes => _testedAt != Instant.Past && _failsSince == Instant.Never;
+    /// <value>The port has a virtual service.</value>
+    public bool IsBalanced { get; init; }
+
+    /// <value>What a pass shows to be open: a director's port, or a standby's that the group's start might have had to open.</value>
+    public IEnumerable<string> ProvenOpen
+    {
+        get
+        {
+            if (Passes && MayOpenLater)
+                yield return Key;
+            if (Passes && IsBalanced)
+                yield return DirectorKey;
+        }
+    }
+
+    public bool Passes => _testedAt != Instant.Past && !Fails;
+
+    public bool Fails => _failsSince != Instant.Never;
 
     private bool MayOpenLater => isOfStandby && check.Scope == TargetScope.FirewallOnceOpen;
 
@@ -35,7 +52,8 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
     public bool IsDue(Instant now)
     {
         var awaitsRepair = isOfStandby && !Passes && !MayOpenLater;
-        return now >= _testedAt + (awaitsRepair ? NoOftenerThanClients(RepairInterval) : Interval);
+        var watchesDirector = IsBalanced && !isOfStandby;
+        return now >= _testedAt + (awaitsRepair || watchesDirector ? NoOftenerThanClients(ShortInterval) : Interval);
     }
 
     public void Note(CheckOutcome outcome, Instant began)
@@ -46,7 +64,7 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
         var passes = outcome.Ok || (!needsListener && outcome.Failure == TestFailure.Refused);
         _testedAt = began;
         _last = outcome;
-        _hasJustRecovered = passes && _failsSince != Instant.Never;
+        _hasJustRecovered = passes && Fails;
         _failsSince = passes ? Instant.Never : Instant.Min(_failsSince, began);
     }
 
@@ -59,7 +77,7 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
         // A port that opens on all nodes at once may be seen open on the owner first, which must not put the blame on the standby.
         if (Passes)
             return _hasJustRecovered && !isOfStandby ? null : test with { CertificateEnds = _last.CertificateEnds };
-        var hasLasted = _failsSince != Instant.Never && _testedAt - _failsSince >= Interval + Margin;
+        var hasLasted = Fails && _testedAt - _failsSince >= Interval + Margin;
         if (!isOfStandby || !hasLasted || (MayOpenLater && !wasOpen))
             return null;
         return test with { Failure = _last.Failure, Detail = Sentence.Text(_last.Detail), MayOpenLater = MayOpenLater ? true : null };

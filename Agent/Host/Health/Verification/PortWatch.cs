@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
@@ -14,38 +15,49 @@ namespace ClusterPortal.Agent.Host.Health.Verification;
 
 /// <summary>
 /// Keeps running the checks that the plan of a move runs on its target, on a thread of its own: as a group's owner on each standby, and as
-/// a standby on the owner. The results move nothing. Safe from any thread.
+/// a standby on the owner. The results move nothing, but can cast doubt on a director. Safe from any thread.
 /// </summary>
-internal sealed class PortWatch(string node, StateDirectory state, ReportBoard board, ILogger log) : IDisposable
+internal sealed class PortWatch(string node, StateDirectory state, IBalancer director, ReportBoard board, ILogger log) : IDisposable
 {
     /// <summary>Ports of one topology, and connections in one round.</summary>
     private const int Most = 32;
 
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
+    /// <summary>The owner repeats it every 2 s, unless it waits for a silent member.</summary>
+    private static readonly TimeSpan StallMemory = TimeSpan.FromSeconds(7);
+
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _end = new();
     private readonly ErrorGuard _guard = new("test the ports of the standbys", log);
     private readonly HashSet<string> _open = new(state.ReadOpenPorts() ?? [], StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Instant> _stalledAt = new(StringComparer.Ordinal);
     private Dictionary<Duty, PortTrial> _trials = [];
     private volatile Subject? _subject;
     private volatile IReadOnlyList<PortTest> _results = [];
+    private volatile IReadOnlyList<OwnerDoubt> _doubts = [];
     private Worker? _worker;
 
     /// <value>Null: there are none.</value>
     public IReadOnlyList<PortTest>? Results => _results is [_, ..] results ? results : null;
 
+    public IReadOnlyList<OwnerDoubt> Doubts => _doubts;
+
     public void Follow(ClusterTopology topology)
     {
         lock (_lock)
         {
-            _subject = new Subject(topology, [.. TargetCheck.Of(topology).Take(Most).Select(check => new Port(check))]);
+            _subject = new Subject(topology, [.. TargetCheck.Of(topology).Take(Most).Select(check => new Port(check, topology))]);
+            _stalledAt.Clear();
             if (_worker is null && _subject.Ports.Count > 0)
                 (_worker = new("standby ports")).PostAt(LeaseClock.Now + Tick, Poll);
         }
     }
 
-    /// <summary>An operator's cleanup says that a closed port is meant to be, where the group's start may open it.</summary>
+    /// <summary>The owner says that no client of the virtual service completes a connection.</summary>
+    public void HearOfStalls(string service) => _stalledAt[service] = LeaseClock.Now;
+
+    /// <summary>An operator's cleanup says that a port which used to be open is meant to be closed.</summary>
     public void Forget(string group) => _worker?.Post(() =>
     {
         if (_open.RemoveWhere(key => key.StartsWith(group + ' ', StringComparison.Ordinal)) > 0)
@@ -62,6 +74,7 @@ internal sealed class PortWatch(string node, StateDirectory state, ReportBoard b
     private void Poll()
     {
         var results = _guard.Run(Round, failed: _ => []);
+        _doubts = _guard.Run(FindDoubts, failed: _ => []);
         if (!results.SequenceEqual(_results))
         {
             _results = results;
@@ -86,11 +99,30 @@ internal sealed class PortWatch(string node, StateDirectory state, ReportBoard b
         }
 
         var known = _open.Count;
-        _open.UnionWith(_trials.Values.Where(trial => trial.ProvesOpen).Select(trial => trial.Key));
+        _open.UnionWith(_trials.Values.SelectMany(trial => trial.ProvenOpen));
         if (_open.Count > known)
             StoreOpenPorts();
         return [.. _trials.Values.Select(trial => trial.Result(_open.Contains(trial.Key))).OfType<PortTest>()];
     }
+
+    private List<OwnerDoubt> FindDoubts() =>
+        [.. _trials.Where(one => !one.Key.IsOfStandby).Select(one => DoubtOf(one.Key, one.Value)).OfType<OwnerDoubt>()];
+
+    /// <summary>A port that has never admitted this node may admit only clients, so a test through it would prove nothing.</summary>
+    private OwnerDoubt? DoubtOf(Duty duty, PortTrial trial)
+    {
+        var doubted = trial switch
+        {
+            { Fails: true } when _open.Contains(trial.DirectorKey) => duty.Port.Services.FirstOrDefault(),
+            { Passes: true } => duty.Port.Services.Find(one => Stalls(one.Service!)),
+            _ => null,
+        };
+        return doubted is not null && director.OwnerTestOf(doubted.Service!.Name) is { } test ? new(doubted, duty.Node, test) : null;
+    }
+
+    /// <summary>Behind NAT a standby cannot test the real servers, which may be the cause.</summary>
+    private bool Stalls(VirtualService service) => _stalledAt.TryGetValue(service.Name, out var at) && LeaseClock.Now < at + StallMemory
+        && ServerHealth.Candidates(service).All(server => server.Forwarding != ForwardingMethod.Masq);
 
     private List<Duty> Duties(ClusterTopology topology, Port port)
     {
@@ -135,9 +167,13 @@ internal sealed class PortWatch(string node, StateDirectory state, ReportBoard b
     private sealed record Subject(ClusterTopology Topology, List<Port> Ports);
 
     /// <summary>A check that keeps its history through a revision which leaves it alone.</summary>
-    private sealed class Port(TargetCheck check)
+    private sealed class Port(TargetCheck check, ClusterTopology topology)
     {
         public TargetCheck Check => check;
+
+        /// <value>The checks of the virtual services on this port.</value>
+        public List<ClientCheck> Services { get; } =
+            [.. TargetCheck.VirtualPorts(topology, check.Client.Group).Where(one => one.Port == check.Port)];
 
         public string Request { get; } = JsonSerializer.Serialize(check.Client.Check, ContractJson.Default.HealthCheck);
 
@@ -149,7 +185,7 @@ internal sealed class PortWatch(string node, StateDirectory state, ReportBoard b
 
     private sealed record Duty(Port Port, string Node, string Address, bool IsOfStandby)
     {
-        public PortTrial NewTrial() => new(Port.Check, Node, IsOfStandby);
+        public PortTrial NewTrial() => new(Port.Check, Node, IsOfStandby) { IsBalanced = Port.Services.Count > 0 };
 
         public CheckTarget Target(ClusterTopology topology) => RunningCheck.TargetAt(Address, Port.Check.Client, topology);
     }

@@ -48,7 +48,19 @@ internal sealed class RunningCheck
             Obstacle = $"behind NAT, the replies to a real server bypass the director";
     }
 
+    public RunningCheck(OwnerDoubt doubt, ClusterTopology topology)
+    {
+        Doubt = doubt;
+        Service = doubt.Check.Service?.Name;
+        _interval = doubt.Check.Interval;
+        Target = TargetOf(doubt.Check, topology);
+        Record = new(doubt.Key, ClientTest.Check);
+    }
+
     public CheckTarget Target { get; private set; }
+
+    /// <value>The check runs only while this lasts, and with its test. Null: it always runs.</value>
+    public OwnerDoubt? Doubt { get; }
 
     /// <value>Null: it is the group's.</value>
     public string? Service { get; }
@@ -96,7 +108,7 @@ internal sealed class RunningCheck
         {
             if (now - began >= LeastPatience + (2 * _took))
                 Warn(began, now);
-            if (now - began >= (2 * LeastPatience) + (2 * _took))
+            if (Doubt is null && now - began >= (2 * LeastPatience) + (2 * _took)) // the test of a doubt may yet blame the servers
                 Record.Overdue(now, grace);
             return false;
         }
@@ -116,6 +128,8 @@ internal sealed class RunningCheck
         if (!outcome.Counts)
         {
             Record.Suspend(ObservationState.Unable, outcome.Detail);
+            if (Doubt is not null)
+                Obstacle = outcome.Detail; // an attempt that is always under way would hold back the group's other verdicts
             return;
         }
 

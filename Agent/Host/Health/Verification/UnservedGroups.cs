@@ -28,6 +28,9 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     /// <value>The groups of which this node reaches a real server.</value>
     public Func<IReadOnlyList<string>> ReachesServers { get; init; } = () => [];
 
+    /// <value>Gets the name of a virtual service whose clients all stall at the member that asks.</value>
+    public Action<string>? HeardOfStalls { get; init; }
+
     public void Follow(ClusterTopology topology)
     {
         lock (_lock)
@@ -38,8 +41,10 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
         }
     }
 
-    public RelayAnswer Answer()
+    public RelayAnswer Answer(AgentCommand question)
     {
+        if (question.Service is { } service)
+            HeardOfStalls?.Invoke(service);
         var own = report() with { Table = new(), Checks = [], Resources = [], Preflight = [], LoopLateness = [] };
         var backingOff = board.Yields.Where(one => one.IsBackingOff(LeaseClock.Now));
         return new(new(Ok: true), own) { BacksOff = [.. backingOff.Select(one => one.Group)], ReachesServers = ReachesServers() };
@@ -54,6 +59,17 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
 
     private static IEnumerable<Group> Watched(ClusterTopology topology) =>
         topology.Groups.Where(group => group is { MoveWhenNotServed: true, OnEveryMember: false });
+
+    private static string? StalledService(ClusterTopology topology, NodeReport own)
+    {
+        var stalled = from port in own.Traffic ?? []
+                      where port is { RealServer: null, Stalls: true, Completes: false }
+                      from watched in Watched(topology).Where(one => one.Name == port.Group)
+                      from check in TargetCheck.VirtualPorts(topology, watched)
+                      where check.Address == port.Address && check.Port == port.Port
+                      select check.Service?.Name;
+        return stalled.FirstOrDefault();
+    }
 
     private bool IsMarked(string group) => board.Yields.Any(one => one.Group == group && one.Mark is not null);
 
@@ -76,7 +92,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
         if (groups.Count == 0)
             return [];
         var asked = own.Peers.Where(peer => peer.Up).Select(peer => peer.Node).ToList();
-        var answers = relay.Ask(asked, new(Guid.Empty, Verb));
+        var answers = relay.Ask(asked, new(Guid.Empty, Verb) { Service = StalledService(topology, own) });
         var view = ClusterView.Of(MemberStatus.Of(topology, [own, .. answers.Values.Select(one => one.Report).OfType<NodeReport>()]));
         var facts = groups.ConvertAll(group => FactsOf(view, own, group, answers));
 
@@ -88,7 +104,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
         ? (Sentence)$"it had no route to the clients"
         : (Sentence)$"{outage.Service ?? outage.Address} stopped answering {string.Join(", ", outage.FailsFor)} while it ran there";
 
-    /// <summary>Anyone can cause stalls with a SYN flood, and real servers cause them behind any director. So they move no group.</summary>
+    /// <summary>A SYN flood and real servers cause stalls behind any director. So a standby's test must confirm them.</summary>
     private static bool OnlyStalls(ClusterView view, ServedStatus outage) => view.Problems.Any(problem =>
         problem.Code == ProblemCode.NotServed && problem.Subject == outage.Service && problem.Data.GetValueOrDefault("reason") == "stalls");
 

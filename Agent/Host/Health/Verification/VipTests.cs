@@ -51,6 +51,18 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
             vip.Wake(vip.ChangedAt = clock());
     }
 
+    /// <summary>Adds a check for each new doubt, and ends those of the doubts that are over.</summary>
+    public void Follow(IReadOnlyList<OwnerDoubt> doubts, ClusterTopology topology)
+    {
+        foreach (var vip in Vips.Where(vip => doubts.Count > 0 || vip.Checks.Count > 0))
+        {
+            var own = doubts.Where(doubt => doubt.Check.Address == vip.Text).ToList();
+            vip.Checks.RemoveAll(check => check.Doubt is { } old && !own.Exists(doubt => doubt.Key == old.Key));
+            own.RemoveAll(doubt => vip.Checks.Exists(check => check.Doubt?.Key == doubt.Key));
+            vip.Checks.AddRange(own.Select(doubt => new RunningCheck(doubt, topology)));
+        }
+    }
+
     /// <summary>Runs the tests that are due. It takes up to half a second.</summary>
     /// <param name="ownerOf">Gets a group's name.</param>
     /// <param name="start">Starts an attempt of a check without waiting for it.</param>

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
@@ -50,6 +51,9 @@ internal sealed partial class VipVerifier : IDisposable
 
     /// <value>The heartbeat loop's latest report, which names each group's owner.</value>
     public Func<NodeReport?> Membership { get; init; } = () => null;
+
+    /// <value>Called in each round.</value>
+    public Func<IReadOnlyList<OwnerDoubt>> Doubts { get; init; } = () => [];
 
     /// <value>Readable from any thread.</value>
     public IReadOnlyList<VipObservation> Reports => IsAlive ? _reports : [];
@@ -106,6 +110,7 @@ internal sealed partial class VipVerifier : IDisposable
                 Clients?.Follow(topology, _tests.Vips);
             }
 
+            _tests.Follow(Doubts(), topology);
             var own = Membership();
             var owners = (own?.Groups ?? []).ToLookup(group => group.Group,
                 group => group.State == GroupState.Started ? own!.Node : group.RunningPeer, StringComparer.Ordinal);
@@ -131,7 +136,9 @@ internal sealed partial class VipVerifier : IDisposable
         var (target, end) = (check.Target, _end.Token);
         _ = Task.Run(async () =>
         {
-            var outcome = await CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, end);
+            var outcome = check.Doubt is { } doubt
+                ? await Threads.Call("owner test", doubt.Test)
+                : await CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, end);
             _worker.Post(() => Finish(check, outcome));
         }, end);
     }
