@@ -85,7 +85,7 @@ public sealed class HealthMonitorTests : IAsyncLifetime
     {
         await using var server = new HostileServer(Behaviour.Silent, "");
         var around = new CheckSurroundings(
-            _events, TimeProvider.System, new SemaphoreSlim(1), new SemaphoreSlim(1), new HostProbe(1), _ => { }, _ => false);
+            _events, TimeProvider.System, new SemaphoreSlim(1), new SemaphoreSlim(1), new HostProbe(1), _ => { }, (_, _) => false, _ => false);
         using var rounds = new ConnectRounds(TimeProvider.System, 1);
         var service = Service(server, Connect);
         var watch = new ConnectWatch(new CheckTarget(service, service.RealServers[0]), around, rounds);
@@ -95,6 +95,28 @@ public sealed class HealthMonitorTests : IAsyncLifetime
         Assert.Equal((CheckState.Up, "Too many open files"), (watch.Report.State, watch.Report.Detail));
         watch.Ended(errno: 111, now: 3); // ECONNREFUSED
         Assert.Equal(CheckState.Down, watch.Report.State);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_silent_server_is_gone_only_when_its_clients_have_somewhere_to_go(bool hasOthers, bool hasFallback)
+    {
+        await using var server = new HostileServer(Behaviour.Silent, "");
+        var around = new CheckSurroundings(_events, TimeProvider.System, new SemaphoreSlim(1), new SemaphoreSlim(1), new HostProbe(1),
+            _ => { }, (_, _) => hasOthers, _ => hasFallback);
+        using var rounds = new ConnectRounds(TimeProvider.System, 1);
+        var service = Service(server, Connect);
+        var watch = new ConnectWatch(new CheckTarget(service, service.RealServers[0]), around, rounds);
+        var silence = new CheckOutcome(Ok: false, CheckOutcome.TooLate(0), TimeSpan.Zero) { Failure = TestFailure.Unreachable };
+
+        watch.PresumeDown(silence.Detail, TimeSpan.Zero);
+        Assert.Equal((false, hasOthers), (watch.IsUp, watch.IsGone));
+        watch.Take(silence);
+        Assert.Equal(hasOthers || hasFallback, watch.IsGone);
+        watch.Take(silence with { Failure = TestFailure.Refused });
+        Assert.True(watch.IsGone);
     }
 
     [Fact]

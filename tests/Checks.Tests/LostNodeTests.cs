@@ -55,6 +55,7 @@ public sealed class LostNodeTests : IAsyncLifetime, IDisposable
         Assert.False(_checks.Monitor.IsUp(_service, _service.RealServers[0], held: null));
         await Wait.UntilAsync(() => _checks.First.State == CheckState.Down);
         Assert.Equal("no answer within 500 ms after web1 was lost", _checks.First.Detail);
+        Assert.True(_checks.Monitor.IsGone(_service, _service.RealServers[0]));
         _server.Release();
         await Wait.UntilAsync(() => _checks.First.State == CheckState.Up);
     }

@@ -62,6 +62,19 @@ public sealed class LateCheckTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_lasting_silence_cuts_no_connection_until_another_server_answers()
+    {
+        using var open = Begin(Plain);
+        Array.ForEach(Reals, MissChecks);
+        Wait.Until(() => _cluster["d1"].Director.Checks.All(check => check.FailuresInARow > 12), "the silence has lasted");
+        Assert.All(Reals, real => Assert.Equal(0u, WeightOf(real)));
+        Assert.True(open.Goes("during the silence"));
+
+        PassChecks(Other(open.Server));
+        Wait.Until(() => WeightOf(open.Server) is null, "the server has left the table");
+    }
+
+    [Fact]
     public void A_server_that_refuses_its_check_leaves_at_once()
     {
         using var open = Begin(Plain);

@@ -252,6 +252,7 @@ public sealed class VipTestsTests : IVipClient
     [Fact]
     public void A_doubt_of_the_owner_fails_without_a_history_but_not_before_the_grace_and_ends_with_its_reason()
     {
+        OwnedBy("a");
         Doubt("a");
         _outcome = _ => Failing(TestFailure.Unreachable);
         Play(4);
@@ -262,9 +263,6 @@ public sealed class VipTestsTests : IVipClient
         Doubt("a");
         Play(1);
         Assert.Equal(ObservationState.Failed, Check.State);
-        Doubt("c");
-        Play(1);
-        Assert.Equal(ObservationState.Pending, Check.State);
 
         _tests.Follow([], With(vips: 1));
         Assert.Empty(Requests(10));
@@ -272,8 +270,23 @@ public sealed class VipTestsTests : IVipClient
     }
 
     [Fact]
+    public void A_doubt_of_the_former_owner_says_nothing_about_the_next()
+    {
+        OwnedBy("a");
+        Doubt("a");
+        _outcome = _ => Failing(TestFailure.Unreachable);
+        Play(6);
+
+        OwnedBy("c");
+        Doubt("a");
+        Assert.Empty(Requests(10));
+        Assert.DoesNotContain(_observations.Entries, entry => entry.Test == ClientTest.Check);
+    }
+
+    [Fact]
     public void A_doubt_that_cannot_be_tested_is_not_tested_again()
     {
+        OwnedBy("a");
         Doubt("a");
         _outcome = _ => Failing(TestFailure.Unreachable) with { Counts = false };
 
@@ -312,6 +325,12 @@ public sealed class VipTestsTests : IVipClient
 
     private void Follow(HealthCheck? check, params NodeCondition[] conditions) =>
         _tests.Follow(With(vips: 1) with { Groups = [With(vips: 1).Groups[0] with { ClientCheck = check, Conditions = conditions }] });
+
+    private void OwnedBy(string owner)
+    {
+        _owner = owner;
+        Play(6); // a new owner is tested three times
+    }
 
     private void Doubt(string owner)
     {

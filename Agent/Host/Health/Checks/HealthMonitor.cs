@@ -32,7 +32,7 @@ public sealed class HealthMonitor : IAsyncDisposable
         var budget = CheckBudget.Within(ProcessLimits.CurrentOpenFiles);
         _around = new CheckSurroundings(
             events, time, new SemaphoreSlim(budget.Conversations), new SemaphoreSlim(budget.Programs), new HostProbe(budget.HostProbes),
-            Changed, HasOthers);
+            Changed, HasOthers, HasFallback);
         _rounds = new ConnectRounds(time, budget.Connects);
     }
 
@@ -179,11 +179,13 @@ public sealed class HealthMonitor : IAsyncDisposable
     }
 
     // Servers on other lost nodes do not count: they may be taken out in the same moment.
-    private bool HasOthers(ServerWatch watch) =>
-        Volatile.Read(ref _pools).GetValueOrDefault(watch.Target.Service) is { Service: var service }
+    private bool HasOthers(ServerWatch watch, long since) =>
+        Volatile.Read(ref _pools).GetValueOrDefault(watch.Target.Service) is { IsEmpty: false, Service: var service }
         && service.RealServers.Any(r =>
         r is { Weight: > 0, Drain: false } && Find(service, r) is { IsUp: true, InDoubt: false, FailsSelfTest: false } other
-        && other != watch);
+        && other != watch && other.HasAnsweredSince(since));
+
+    private bool HasFallback(string service) => Volatile.Read(ref _pools).GetValueOrDefault(service)?.Service.Fallback is not null;
 
     private void Changed(string service)
     {

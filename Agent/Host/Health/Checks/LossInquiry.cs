@@ -98,7 +98,7 @@ internal sealed class LossInquiry(ServerWatch watch, NodeLoss? loss, CheckSurrou
         _end.Token.ThrowIfCancellationRequested();
         // A host that accepts connections may still be frozen. Only a server's usual speed shows that, and it is no reason to empty a
         // pool.
-        return (!await alive || (mustBePrompt && around.HasOthers(watch))) && !attempt.IsCompleted;
+        return (!await alive || (mustBePrompt && around.HasOthers(watch, long.MaxValue))) && !attempt.IsCompleted;
     }
 
     private void Decide()

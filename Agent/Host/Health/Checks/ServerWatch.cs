@@ -25,6 +25,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     private int _certificateDays = CertificateDays + 1;
     private long _newestBegan = long.MinValue;
     private long? _passedAt;
+    private long? _answersSince;
     private bool _presumedDown;
     private bool _hasHeir;
     private int? _weight;
@@ -130,6 +131,13 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         }
     }
 
+    /// <summary>It has passed every attempt that ended since then, and the one before.</summary>
+    public bool HasAnsweredSince(long ticks)
+    {
+        lock (_lock)
+            return _answersSince <= ticks;
+    }
+
     /// <inheritdoc cref="HealthMonitor.IsDecided"/>
     public bool IsDecided(long since)
     {
@@ -150,6 +158,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
             (_counter, _last, _since, _at, _weight) = (before._counter, before._last, before._since, before._at, before._weight);
             _failures = before._failures;
             _passedAt = before._passedAt;
+            _answersSince = before._answersSince;
             _isGone = before._isGone;
             _withheld = before._withheld;
             _withheldSince = before._withheldSince;
@@ -206,7 +215,11 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     public async Task<CheckOutcome> AttemptAsync(bool negotiate, CancellationToken cancellationToken)
     {
         if (MaintenanceMarker.Find(target) is { } marker)
-            return new CheckOutcome(Ok: false, Sentence.Verbatim("maintenance: " + marker), TimeSpan.Zero) { Decisive = true };
+        {
+            var detail = Sentence.Verbatim("maintenance: " + marker);
+            return new CheckOutcome(Ok: false, detail, TimeSpan.Zero) { Failure = TestFailure.Refused, Decisive = true };
+        }
+
         var places = target.Check.Type == CheckType.Command ? around.Processes : around.Sockets;
         await places.WaitAsync(cancellationToken);
         try
@@ -231,6 +244,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     {
         var now = around.Time.GetUtcNow();
         var began = (around.Time.GetElapsedTime(0) - outcome.Took).Ticks;
+        var mayGiveUp = !outcome.Ok && !_isGone && MayGiveUpClients(outcome, began, presumed);
         CheckCounter before, after;
         bool reweighted, wasGone;
         lock (_lock)
@@ -248,9 +262,13 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
             var (failures, successes) = (outcome.Decisive ? 1 : target.Check.FailureCount, _presumedDown ? 1 : target.Check.RecoveryCount);
             after = _counter = outcome.Counts ? before.Add(outcome.Ok, failures, successes) : before;
             if (outcome.Counts)
+            {
                 _failures = _failures.After(outcome, began);
+                _answersSince = outcome.Ok ? _answersSince ?? began + outcome.Took.Ticks : null;
+            }
+
             wasGone = _isGone;
-            _isGone = after.IsUp is false && (wasGone || _failures.IsConclusive);
+            _isGone = after.IsUp is false && (wasGone || (mayGiveUp && _failures.IsConclusive));
             _presumedDown = presumed && (_presumedDown || before.IsUp is not false);
             reweighted = outcome.Ok && outcome.Weight != _weight;
             _weight = outcome.Ok ? outcome.Weight : _weight;
@@ -273,6 +291,13 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         around.Changed(target.Service);
     }
 
+    /// <summary>
+    /// Silence may be the network's, which the connections would survive. So they end only if the clients have somewhere to go: a server
+    /// that has answered throughout this attempt or, after a full timeout, the fallback.
+    /// </summary>
+    private bool MayGiveUpClients(CheckOutcome failure, long began, bool presumed) =>
+        failure.Failure != TestFailure.Unreachable || around.HasOthers(this, began) || (!presumed && around.HasFallback(target.Service));
+
     private void Tell(string kind, EventSeverity severity, Sentence detail) =>
         around.Events.Emit(kind, severity, ("service", target.Service), ("server", target.Name), ("detail", Sentence.Text(detail)));
 
@@ -290,7 +315,8 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
 /// <param name="Sockets">Places for attempts that open one.</param>
 /// <param name="Processes">Places for attempts that start one.</param>
 /// <param name="Changed">The verdict about a server of this service changed.</param>
-/// <param name="HasOthers">Whether another server of the same service takes connections.</param>
+/// <param name="HasOthers">Whether another server of the same service takes connections, and has answered since that time.</param>
+/// <param name="HasFallback">Gets the name of a service.</param>
 internal sealed record CheckSurroundings(
     EventLog Events, TimeProvider Time, SemaphoreSlim Sockets, SemaphoreSlim Processes, HostProbe Hosts, Action<string> Changed,
-        Func<ServerWatch, bool> HasOthers);
+        Func<ServerWatch, long, bool> HasOthers, Func<string, bool> HasFallback);

@@ -17,11 +17,14 @@ internal sealed class ServicePool(VirtualService first)
     private readonly Lock _lock = new();
     private volatile VirtualService _service = first;
     private bool _low;
-    private bool _empty;
+    private volatile bool _empty;
     private bool _isClosed;
     private Task _commands = Task.CompletedTask;
 
     public VirtualService Service => _service;
+
+    /// <value>At the last count, no server was up.</value>
+    public bool IsEmpty => _empty;
 
     public void Follow(VirtualService service)
     {

@@ -51,12 +51,12 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
             vip.Wake(vip.ChangedAt = clock());
     }
 
-    /// <summary>Adds a check for each new doubt, and ends those of the doubts that are over.</summary>
+    /// <summary>Adds a check for each new doubt, and ends those whose doubt is over or concerns a former owner.</summary>
     public void Follow(IReadOnlyList<OwnerDoubt> doubts, ClusterTopology topology)
     {
         foreach (var vip in Vips.Where(vip => doubts.Count > 0 || vip.Checks.Count > 0))
         {
-            var own = doubts.Where(doubt => doubt.Check.Address == vip.Text).ToList();
+            var own = doubts.Where(doubt => doubt.Check.Address == vip.Text && doubt.Owner == vip.Owner).ToList();
             vip.Checks.RemoveAll(check => check.Doubt is { } old && !own.Exists(doubt => doubt.Key == old.Key));
             own.RemoveAll(doubt => vip.Checks.Exists(check => check.Doubt?.Key == doubt.Key));
             vip.Checks.AddRange(own.Select(doubt => new RunningCheck(doubt, topology)));
