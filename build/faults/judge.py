@@ -60,7 +60,8 @@ def kept_connections(cell: Cell, seen: Observation) -> Iterator[str]:
     has_failed_over = bool(seen.moves) and cell.outcome is not Outcome.STAYS
     if has_failed_over or cell.single.kept is Loss.BREAKS:
         return
-    if broken := [one for one in seen.breaks if seen.began <= one.at <= seen.ended]:
+    broken = [one for one in seen.breaks if seen.began <= one.at <= seen.ended]
+    if broken and not cell.may_end_connections:
         yield f"An open connection broke after {broken[0].at - seen.struck:.1f} s: {broken[0].error}"
     lost = max(lost_seconds(seen, client, KEPT_INTERVAL) for client in kept_clients(seen))
     allowed = allowed_seconds(cell, seen, cell.single.kept)

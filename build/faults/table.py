@@ -61,6 +61,10 @@ class Cell:
         """A single machine has no backup node that could fail."""
         return HARMLESS if self.struck is Struck.BACKUP else self.fault.cost(self.setup.service)
 
+    @property
+    def may_end_connections(self) -> bool:
+        return self.exception == "give-up"
+
     def is_worse_than_single(self) -> bool:
         if self.is_like_single:
             return self.seconds > 0

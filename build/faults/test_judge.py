@@ -53,6 +53,12 @@ class JudgeTests(unittest.TestCase):
         self.expect(HARMLESS, observation(1.5), "clients")
         self.expect(HARMLESS, replace(observation(0), breaks=[Break("kept0", 20, "reset")]), "clients")
 
+    def test_giving_a_server_up_excuses_a_break_but_no_long_pause(self) -> None:
+        cell = replace(HARMLESS, exception="give-up")
+        seen = replace(observation(0), breaks=[Break("kept0", 20, "reset")])
+        self.expect(cell, seen)
+        self.expect(cell, replace(seen, answers=[one for one in seen.answers if one.client == NEW or not 20 < one.at < 23]), "clients")
+
     def test_pauses_add_up(self) -> None:
         seen = failover()
         self.expect(FAILOVER, replace(seen, answers=[answer for answer in seen.answers if not 40 < answer.at < 41.9]), "clients")
