@@ -16,12 +16,13 @@ class Loss(enum.Enum):
     """What a fault costs a connection to a single machine."""
     NOTHING = enum.auto()
     MOMENTS = enum.auto()  # its answers are slow, and now and then over a second apart
+    OFTEN = enum.auto()  # such pauses add up to a fifth of the time
     WHILE = enum.auto()  # it gets no answer while the fault lasts
     RESENDS = enum.auto()  # its packets are lost. TCP doubles its wait each time, so it may stall for twice the fault's time.
     BREAKS = enum.auto()
 
     def seconds(self, duration: float) -> float:
-        return {Loss.NOTHING: 0, Loss.MOMENTS: 2, Loss.RESENDS: 2 * duration}.get(self, duration)
+        return {Loss.NOTHING: 0, Loss.MOMENTS: 2, Loss.OFTEN: duration / 5, Loss.RESENDS: 2 * duration}.get(self, duration)
 
 
 @dataclass(frozen=True)
@@ -33,6 +34,7 @@ class Cost:
 
 HARMLESS = Cost(Loss.NOTHING, Loss.NOTHING)
 SLOWS = Cost(Loss.MOMENTS, Loss.MOMENTS)
+STARVES = Cost(Loss.WHILE, Loss.OFTEN)
 TURNS_AWAY = Cost(Loss.WHILE, Loss.NOTHING)
 STALLS = Cost(Loss.WHILE, Loss.WHILE)
 DROPS_PACKETS = Cost(Loss.WHILE, Loss.RESENDS)

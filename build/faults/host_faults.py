@@ -5,7 +5,7 @@ import signal
 import socket
 import subprocess
 
-from fault import ENDS_SERVICE, HARMLESS, SLOWS, STALLS, TURNS_AWAY, Fault, Scene
+from fault import ENDS_SERVICE, HARMLESS, SLOWS, STALLS, STARVES, TURNS_AWAY, Fault, Scene
 from limits import FIFTH_OF_A_CPU, NO_PROCESS, limited
 from page import Failure
 from processes import Group
@@ -86,5 +86,6 @@ FAULTS = [
     Fault("no-process", "The machine can start no process", forbid_processes, 15, HARMLESS, {POSTGRESQL: TURNS_AWAY}),
     Fault("lookups-hung", "Look-ups of users and hosts hang on both nodes", hang_lookups, 45, HARMLESS, is_everywhere=True),
     Fault("systemd-hung", "systemd hangs", hang_systemd, 40, HARMLESS),
-    Fault("load", "The machine has a load of 100", load, 60, SLOWS),
+    # Without agents or a replica, PostgreSQL's new connections lose 41 to 53 s, and the worst open one 7 to 11 s.
+    Fault("load", "The machine has a load of 100", load, 60, SLOWS, {POSTGRESQL: STARVES}),
 ]

@@ -84,8 +84,8 @@ public sealed class HealthMonitorTests : IAsyncLifetime
     public async Task A_node_without_descriptors_or_ports_says_nothing_about_its_servers()
     {
         await using var server = new HostileServer(Behaviour.Silent, "");
-        var around = new CheckSurroundings(
-            _events, TimeProvider.System, new SemaphoreSlim(1), new SemaphoreSlim(1), new HostProbe(1), _ => { }, (_, _) => false, _ => false);
+        var around = new CheckSurroundings(_events, TimeProvider.System, new SemaphoreSlim(1), new SemaphoreSlim(1), new HostProbe(1),
+            _ => { }, (_, _) => false, _ => false);
         using var rounds = new ConnectRounds(TimeProvider.System, 1);
         var service = Service(server, Connect);
         var watch = new ConnectWatch(new CheckTarget(service, service.RealServers[0]), around, rounds);

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Lab.Tests.Directing;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Lab.Tests;
 
@@ -19,6 +20,7 @@ public sealed class OwnerTestTests
         cluster.AssertServed();
         Wait.Until(() => cluster.Network["d2"].Services() is [{ Destinations.Count: 2 }], "the standby has its table");
         Wait.Until(() => Test().Ok, "the owner forwards the test");
+        Wait.Until(() => cluster["d2"].Director.Checks.All(check => check.State == CheckState.Up), "the standby has checked the servers");
 
         Array.ForEach(addresses, real => cluster.Network["d1"].Run("ip", "route", "add", "blackhole", real));
         Assert.True(Test() is { Ok: false, Counts: true, Failure: TestFailure.Unreachable });
@@ -30,5 +32,16 @@ public sealed class OwnerTestTests
         Assert.False(Test().Counts);
 
         CheckOutcome Test() => cluster.Network["d2"].Do(() => cluster["d2"].Director.OwnerTestOf("web")!.Run());
+    }
+
+    [Fact]
+    public async Task A_server_behind_nat_that_answers_the_standby_directly_does_not_blame_the_owner()
+    {
+        await using var cluster = new Cluster();
+        cluster.Network["r1"].Serve(80);
+        cluster.Begin(Cluster.Topology(Cluster.Service(Cluster.Real(1, ForwardingMethod.Masq))), "d1", "d2");
+        Wait.Until(() => cluster["d2"].Director.Checks is [{ State: CheckState.Up }], "the standby has checked the server");
+
+        Assert.False(cluster.Network["d2"].Do(() => cluster["d2"].Director.OwnerTestOf("web")!.Run()).Counts);
     }
 }

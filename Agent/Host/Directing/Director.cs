@@ -229,7 +229,8 @@ public sealed partial class Director : IAsyncDisposable
         var services = Volatile.Read(ref _declared);
         if (Kind != TableKind.Kernel || !_hasTable || services.Find(service) is not { } declared)
             return null;
-        return new OwnerTest(_ipvs, declared, new ServerTest(_kernel, _ipvs, declared, services.Nodes));
+        var servers = new ServerTest(_kernel, _ipvs, declared, services.Nodes);
+        return new OwnerTest(_ipvs, declared, servers, server => _health.Works(declared.Service, server));
     }
 
     /// <summary>The table as it is now.</summary>

@@ -14,9 +14,10 @@ namespace ClusterPortal.Agent.Host.Directing;
 /// A standby's test of the director that has the VIP: does it forward a client's SYN? The standby's own table would take an ordinary
 /// connection, so IPVS is told to send this one on to the VIP.
 /// </summary>
-internal sealed class OwnerTest(IIpvs ipvs, DeclaredService declared, ServerTest servers)
+/// <param name="works">Whether a real server passes this node's health check.</param>
+internal sealed class OwnerTest(IIpvs ipvs, DeclaredService declared, ServerTest servers, Func<RealServer, bool> works)
 {
-    /// <summary>Each server that is down costs two timeouts.</summary>
+    /// <summary>Each server that fails costs up to two timeouts.</summary>
     private const int MostServers = 4;
 
     /// <summary>Blocks for some seconds if nothing answers.</summary>
@@ -42,17 +43,18 @@ internal sealed class OwnerTest(IIpvs ipvs, DeclaredService declared, ServerTest
         var result = IpvsProbe.Connect(ipvs, service, owner, source, ServerTest.AnswerTime);
         if (result.Answer == ProbeAnswer.Accepted)
             return new CheckOutcome(Ok: true, CheckOutcome.Connected, result.Took);
-        if (result.Answer == ProbeAnswer.Refused || !ServersMayAnswer())
+        var controls = ServerHealth.Candidates(declared.Service).Where(works).Take(MostServers);
+        if (result.Answer == ProbeAnswer.Refused || !controls.Any(server => WouldAnswer(server, source)))
             return Untestable($"the real servers do not accept its connections either");
         var silence = CheckOutcome.TooLate((int)ServerTest.AnswerTime.TotalMilliseconds);
         return new CheckOutcome(Ok: false, silence, result.Took) { Failure = TestFailure.Unreachable };
     }
 
-    /// <summary>Without this control, the owner would get the blame for the real servers. Behind NAT, they answer only the owner.</summary>
-    private bool ServersMayAnswer()
-    {
-        var direct = ServerHealth.Candidates(declared.Service).Where(server => server.Forwarding != ForwardingMethod.Masq).ToList();
-        return direct.Count == 0
-            || direct.Take(MostServers).Any(server => servers.Run(server, ServerTest.AnswerTime).Outcome == ServerOutcome.Passes);
-    }
+    /// <summary>
+    /// Without this control, the owner would get the blame for the real servers. Those behind NAT answer only through the owner, and not
+    /// at all if they can reach the source by themselves.
+    /// </summary>
+    private bool WouldAnswer(RealServer server, IPAddress source) => server.Forwarding == ForwardingMethod.Masq
+        ? !source.Equals(ServerTest.SourceTowards(IPAddress.Parse(server.Address)))
+        : servers.Run(server, ServerTest.AnswerTime).Outcome == ServerOutcome.Passes;
 }

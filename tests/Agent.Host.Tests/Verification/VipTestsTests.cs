@@ -284,14 +284,18 @@ public sealed class VipTestsTests : IVipClient
     }
 
     [Fact]
-    public void A_doubt_that_cannot_be_tested_is_not_tested_again()
+    public void A_doubt_that_cannot_be_tested_is_tested_again_after_a_rest()
     {
         OwnedBy("a");
         Doubt("a");
         _outcome = _ => Failing(TestFailure.Unreachable) with { Counts = false };
 
-        Assert.Single(Requests(30));
+        Assert.Single(Requests(20));
+        Doubt("a");
+        Assert.Empty(Requests(15));
         Assert.Equal(ObservationState.Unable, Check.State);
+        Doubt("a");
+        Assert.Single(Requests(20));
     }
 
     public IReadOnlyList<ClientPath?> PathsTo(IReadOnlyList<IPAddress> addresses) =>

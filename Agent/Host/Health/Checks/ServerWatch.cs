@@ -244,7 +244,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     {
         var now = around.Time.GetUtcNow();
         var began = (around.Time.GetElapsedTime(0) - outcome.Took).Ticks;
-        var mayGiveUp = !outcome.Ok && !_isGone && MayGiveUpClients(outcome, began, presumed);
+        var mayGiveUp = !_isGone && IsConclusive(outcome, began) && MayGiveUpClients(outcome, began, presumed);
         CheckCounter before, after;
         bool reweighted, wasGone;
         lock (_lock)
@@ -289,6 +289,12 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         else if (after.IsUp is true && before.IsUp is false)
             Tell(EventKind.CheckRecovered, EventSeverity.Info, outcome.Detail);
         around.Changed(target.Service);
+    }
+
+    private bool IsConclusive(CheckOutcome outcome, long began)
+    {
+        lock (_lock)
+            return outcome.Counts && _failures.After(outcome, began).IsConclusive;
     }
 
     /// <summary>

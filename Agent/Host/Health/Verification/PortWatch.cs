@@ -120,9 +120,7 @@ internal sealed class PortWatch(string node, StateDirectory state, IBalancer dir
         return doubted is not null && director.OwnerTestOf(doubted.Service!.Name) is { } test ? new(doubted, duty.Node, test) : null;
     }
 
-    /// <summary>Behind NAT a standby cannot test the real servers, which may be the cause.</summary>
-    private bool Stalls(VirtualService service) => _stalledAt.TryGetValue(service.Name, out var at) && LeaseClock.Now < at + StallMemory
-        && ServerHealth.Candidates(service).All(server => server.Forwarding != ForwardingMethod.Masq);
+    private bool Stalls(VirtualService service) => _stalledAt.TryGetValue(service.Name, out var at) && LeaseClock.Now < at + StallMemory;
 
     private List<Duty> Duties(ClusterTopology topology, Port port)
     {

@@ -22,6 +22,9 @@ internal sealed class RunningCheck
     /// <summary>Less than a round, so that the next round notices.</summary>
     private static readonly TimeSpan LeastPatience = TimeSpan.FromMilliseconds(900);
 
+    /// <summary>After a doubt could not be tested. Attempts without a pause would hold back the group's other verdicts.</summary>
+    private static readonly TimeSpan DoubtRest = TimeSpan.FromSeconds(30);
+
     private readonly TimeSpan _interval;
     private readonly bool _isDeclared;
     private Instant? _began;
@@ -61,6 +64,9 @@ internal sealed class RunningCheck
 
     /// <value>The check runs only while this lasts, and with its test. Null: it always runs.</value>
     public OwnerDoubt? Doubt { get; }
+
+    /// <value>When a new check should try the doubt that this one could not test.</value>
+    public Instant ReplacedAt { get; private set; } = Instant.Never;
 
     /// <value>Null: it is the group's.</value>
     public string? Service { get; }
@@ -128,8 +134,10 @@ internal sealed class RunningCheck
         if (!outcome.Counts)
         {
             Record.Suspend(ObservationState.Unable, outcome.Detail);
-            if (Doubt is not null)
-                Obstacle = outcome.Detail; // an attempt that is always under way would hold back the group's other verdicts
+            if (Doubt is null)
+                return;
+            Obstacle = outcome.Detail;
+            ReplacedAt = now + DoubtRest;
             return;
         }
 

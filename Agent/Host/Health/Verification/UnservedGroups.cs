@@ -60,6 +60,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     private static IEnumerable<Group> Watched(ClusterTopology topology) =>
         topology.Groups.Where(group => group is { MoveWhenNotServed: true, OnEveryMember: false });
 
+    /// <summary>Not one behind NAT, because a standby cannot test its real servers, which may be the cause.</summary>
     private static string? StalledService(ClusterTopology topology, NodeReport own)
     {
         var stalled = from port in own.Traffic ?? []
@@ -67,6 +68,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
                       from watched in Watched(topology).Where(one => one.Name == port.Group)
                       from check in TargetCheck.VirtualPorts(topology, watched)
                       where check.Address == port.Address && check.Port == port.Port
+                      where ServerHealth.Candidates(check.Service!).All(server => server.Forwarding != ForwardingMethod.Masq)
                       select check.Service?.Name;
         return stalled.FirstOrDefault();
     }

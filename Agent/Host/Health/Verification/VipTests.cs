@@ -58,6 +58,7 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
         {
             var own = doubts.Where(doubt => doubt.Check.Address == vip.Text && doubt.Owner == vip.Owner).ToList();
             vip.Checks.RemoveAll(check => check.Doubt is { } old && !own.Exists(doubt => doubt.Key == old.Key));
+            vip.Checks.RemoveAll(check => clock() >= check.ReplacedAt);
             own.RemoveAll(doubt => vip.Checks.Exists(check => check.Doubt?.Key == doubt.Key));
             vip.Checks.AddRange(own.Select(doubt => new RunningCheck(doubt, topology)));
         }
