@@ -299,7 +299,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
 
     /// <summary>
     /// Silence may be the network's, which the connections would survive. So they end only if the clients have somewhere to go: a server
-    /// that has answered throughout this attempt or, after a full timeout, the fallback.
+    /// that was up before this attempt and has failed no check since or, after a full timeout, the fallback.
     /// </summary>
     private bool MayGiveUpClients(CheckOutcome failure, long began, bool presumed) =>
         failure.Failure != TestFailure.Unreachable || around.HasOthers(this, began) || (!presumed && around.HasFallback(target.Service));
