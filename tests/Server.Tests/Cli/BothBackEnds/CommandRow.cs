@@ -12,12 +12,18 @@ internal sealed record CommandRow(string Line, int ExitCode, string Says)
     [
         (@"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(\.\d+)?(Z|\+\d\d:\d\d)?", "TIME"),
         (@"\d+\.\d\d:\d\d:\d\d", "UPTIME"),
+
+        // A plan names the least downtime only from 0.1 s on, and each cluster has timed its own stops.
+        (@"unknown downtime \(a start or stop", "DURATION of downtime (a start or stop"),
         (@"(at most |at least |[\d.]+ (m?s )?to )?\b[\d.]+ m?s\b", "DURATION"),
         ("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "ID"),
         ("(?m)^clusterportal-agent:", "clusterportal:"),
         ("(?m)^.*loop-late.*\n", ""),
         (" +", " "),
     ];
+
+    /// <summary>A command that succeeds prints its steps only if it takes more than 3 s.</summary>
+    private static readonly Regex Step = new(@"^\[ *[\d.]+ s\] .*\n", RegexOptions.Multiline, Wait.Patience);
 
     /// <value>It changes nothing, so it is repeated until both clusters have come to the same state.</value>
     public bool OnlyReads { get; init; }
@@ -37,8 +43,10 @@ internal sealed record CommandRow(string Line, int ExitCode, string Says)
             return $"\"{Says}\" is not printed";
         if (Essence(portal.Out) != Essence(node.Out))
             return "standard output differs";
-        return Essence(portal.Errors) == Essence(node.Errors) ? null : "standard error differs";
+        return Essence(Notes(portal)) == Essence(Notes(node)) ? null : "standard error differs";
     }
+
+    private static string Notes(Outcome outcome) => outcome.Code == 0 ? Step.Replace(outcome.Errors, "") : outcome.Errors;
 
     private static string Steady(string text) =>
         Volatile.Aggregate(text, (rest, one) => Regex.Replace(rest, one.Pattern, one.Fixed, RegexOptions.ExplicitCapture, Wait.Patience));

@@ -59,8 +59,8 @@ public sealed class SameBehaviourTests(ITestOutputHelper output)
             (portal, node) = await twins.RunAsync(row.Line);
         var fault = row.Fault(portal, node);
         output.WriteLine($"# {CommandLine.Name} {row.Line}: {fault ?? "alike"}");
-        if (fault is not null)
-            output.WriteLine($"portal: {portal.Code}\n{portal.Out}{portal.Errors}node: {node.Code}\n{node.Out}{node.Errors}");
-        return fault;
+        if (fault is null)
+            return null;
+        return $"{fault}\nportal: {portal.Code}\n{portal.Out}{portal.Errors}node: {node.Code}\n{node.Out}{node.Errors}";
     }
 }
