@@ -2,6 +2,7 @@ using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Topologies;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Admission;

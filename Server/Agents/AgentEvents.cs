@@ -39,7 +39,7 @@ public sealed class AgentEvents(
             _ => e,
         });
         var batch = new EventBatch(agent.ClusterId, cluster.Head.Name, agent.Id, agent.Node, fit);
-        if (await writer.WriteAsync(batch with { IsAlert = e => AlertingEvents.IsDue(e, behind) }))
+        if (await writer.WriteAsync(batch with { IsAlert = e => AlertingEvents.IsDue(e, behind, agent.EnrolledAt) }))
             agents.Stored(agent.Id, history.Max(e => e.Sequence));
         return agents.LastSequence(agent.Id);
     }

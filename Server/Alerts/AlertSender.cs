@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Alerting;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -9,13 +10,6 @@ public sealed partial class AlertSender(
     UnstoredDeliveries unstored, TimeProvider time, ILogger<AlertSender> log) : BackgroundService
 {
     private const int MostAtOnce = 100;
-
-    /// <summary>They span a minute, in case the refusal is a rate limit that the portal does not recognise.</summary>
-    private const int AttemptsWhenRefused = 6;
-
-    private const int LongestPauseSeconds = 300;
-
-    private static readonly TimeSpan LongestTrying = TimeSpan.FromHours(24);
 
     /// <summary>An attempt that a shutdown cuts short is repeated, and may then arrive twice.</summary>
     private static readonly TimeSpan LongestShutdown = TimeSpan.FromSeconds(5);
@@ -133,8 +127,7 @@ public sealed partial class AlertSender(
         }
         catch (AlertException e)
         {
-            var givesUp = e.Refused ? delivery.Attempts >= AttemptsWhenRefused : time.GetUtcNow() - delivery.At > LongestTrying;
-            return (e.Reason, givesUp ? null : TimeSpan.FromSeconds(Math.Min(Math.Pow(2, delivery.Attempts), LongestPauseSeconds)));
+            return (e.Reason, AlertPace.RetryAfter(delivery.Attempts, e.Refused, time.GetUtcNow() - delivery.At));
         }
     }
 

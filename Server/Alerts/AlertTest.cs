@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
@@ -13,7 +14,7 @@ public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, Alert
     {
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<ClusterAlerts>(cluster);
-        await deliveries.QueueNowAsync(head.Id, audience.KeysOf(head.Topology), Test(by, cluster), cancellationToken);
+        await deliveries.QueueNowAsync(head.Id, audience.Of(head.Topology), Test(by, cluster), cancellationToken);
         await audit.WriteAsync(by, AuditAction.TestAlert, cluster, $"", "ok", cancellationToken);
         return Answers.Ok(await alerts.ReadAsync(head.Id, cancellationToken));
     }
@@ -28,7 +29,7 @@ public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, Alert
             return new(null, parsed.Error);
         await audit.WriteAsync(by, AuditAction.TestAlert, cluster, $"{to.Shown}", "ok", cancellationToken);
         var notice = Test(by, cluster);
-        var alert = new Alert(cluster, notice.StartedAt, [notice.Headline()]) { Notices = [notice] };
+        var alert = Alert.Of(cluster, notice.StartedAt, [notice]);
         try
         {
             await courier.SendAsync(to, alert, cancellationToken);
@@ -42,9 +43,8 @@ public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, Alert
 
     private Notice Test(string by, string cluster)
     {
-        var id = $"{cluster}/test/{Guid.NewGuid():N}";
         Sentence summary = $"Test alert from ClusterPortal, sent by {by}.";
-        return words.InBothLanguages(own =>
-            new(id, Notice.Event, "test", Notice.Info, "", own.Say(summary), time.GetUtcNow()) { Link = own.Link(cluster) });
+        var test = Notice.OfTest(cluster, summary: "", time.GetUtcNow()) with { Link = words.Link(cluster) };
+        return words.InBothLanguages(own => test with { Summary = own.Say(summary) });
     }
 }

@@ -2,7 +2,9 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
@@ -16,14 +18,12 @@ public sealed partial class AlertWatch(
     Audience audience, IncidentService incidents, UnstoredDeliveries unstored, IConfiguration configuration, TimeProvider time,
     ILogger<AlertWatch> log) : BackgroundService
 {
-    /// <summary>The default is longer than agents take to leave a replica that hangs.</summary>
-    private readonly int _silence = Seconds(configuration, "Alerts:SilenceSeconds", 45);
-
-    private readonly int _hold = Seconds(configuration, "Alerts:HoldSeconds", 15);
-    private readonly int _repeat = Seconds(configuration, "Alerts:RepeatSeconds", 60);
+    private readonly int _silence = Seconds(configuration, "Alerts:SilenceSeconds", AlertTimers.UsualSilenceSeconds);
+    private readonly int _hold = Seconds(configuration, "Alerts:HoldSeconds", AlertTimers.UsualHoldSeconds);
+    private readonly int _repeat = Seconds(configuration, "Alerts:RepeatSeconds", AlertPace.UsualRepeatSeconds);
     private readonly ProblemNotices _notices = new(words);
     private long? _repeatedAt;
-    private Dictionary<Guid, AlertTimers> _timers = [];
+    private Dictionary<Guid, TimedAlerts> _timers = [];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -35,7 +35,7 @@ public sealed partial class AlertWatch(
                 if (database.Away)
                 {
                     // Agents of other replicas are not heard meanwhile, so the counting starts again.
-                    _timers = _timers.ToDictionary(t => t.Key, t => new AlertTimers(_silence, _hold) { Unstored = t.Value.Unstored });
+                    _timers = _timers.ToDictionary(t => t.Key, t => new TimedAlerts(_silence, _hold) { Unstored = t.Value.Unstored });
                     continue;
                 }
 
@@ -65,22 +65,19 @@ public sealed partial class AlertWatch(
     {
         var clusters = live.All.ToList();
         _timers = clusters.ToDictionary(c => c.Head.Id, c => _timers.GetValueOrDefault(c.Head.Id) ?? new(_silence, _hold));
-        List<(LiveCluster Cluster, ClusterAlert Alert, bool Open)> changes =
-            [.. clusters.SelectMany(c => _timers[c.Head.Id].Look(c, time.GetUtcNow()).Select(a => (c, a.Alert, a.Open)))];
-        if (changes.Count == 0 || !await store.IsOursToDecideAsync(cancellationToken))
+        var changed = clusters.Select(c => (Cluster: c, Changes: _timers[c.Head.Id].Look(c, time.GetUtcNow())))
+            .Where(one => one.Changes.Count > 0).ToList();
+        if (changed.Count == 0 || !await store.IsOursToDecideAsync(cancellationToken))
             return;
-        foreach (var alike in changes.GroupBy(c => (c.Cluster, c.Open), c => c.Alert))
+        foreach (var (cluster, changes) in changed)
         {
-            var (cluster, open) = alike.Key;
-            if (!open && AwaitsReportOfPause(cluster, alike))
-                continue;
-            var isOutage = alike.Concat(OpenIn(cluster)).Any(AlertRank.Leads);
-            foreach (var incident in alike.GroupBy(alert => isOutage ? "" : alert.Incident(), StringComparer.Ordinal))
+            var waits = AwaitsReportOfPause(cluster, changes.Where(change => !change.Open).Select(change => change.Alert));
+            foreach (var batch in AlertBatch.Of(changes.Where(change => change.Open || !waits), OpenIn(cluster)))
             {
-                if (await StoreAsync(cluster, [.. incident], open, incident.Any(AlertRank.TakesEvents), cancellationToken))
+                if (await StoreAsync(cluster, batch, batch.TakesEvents, cancellationToken))
                     continue;
-                foreach (var alert in incident) // one odd alert or event must not hold back the others
-                    await StoreAsync(cluster, [alert], open, withEvents: false, cancellationToken);
+                foreach (var alert in batch.Alerts) // one odd alert or event must not hold back the others
+                    await StoreAsync(cluster, batch with { Alerts = [alert] }, withEvents: false, cancellationToken);
             }
         }
     }
@@ -91,17 +88,16 @@ public sealed partial class AlertWatch(
         && NetworkPause.MayBeReported(cluster.Events, Microseconds.Since1970(time.GetUtcNow()));
 
     /// <summary>As one message.</summary>
-    private async Task<bool> StoreAsync(
-        LiveCluster cluster, List<ClusterAlert> alerts, bool open, bool withEvents, CancellationToken cancellationToken)
+    private async Task<bool> StoreAsync(LiveCluster cluster, AlertBatch batch, bool withEvents, CancellationToken cancellationToken)
     {
+        var (alerts, open) = batch;
         try
         {
             var (head, now) = (cluster.Head, time.GetUtcNow());
-            var leads = alerts[0].Leads();
-            var endsOutage = !open && alerts.Exists(alert => ClientOutcome.IsOutage(alert.Kind));
+            var endsOutage = !open && alerts.Any(alert => ClientOutcome.IsOutage(alert.Kind));
             var recent = KeptHistory.LastDays(now);
             var recorded = endsOutage ? await incidents.OfEachSubjectAsync(cluster, "", recent, at: null, cancellationToken) : [];
-            var changed = open && leads ? _notices.WithEffects(head.Name, alerts) : alerts;
+            var changed = _notices.WithEffects(head.Name, batch);
             var backlog = _timers[head.Id].Unstored;
             if (database.Full || !backlog.IsEmpty)
             {
@@ -112,7 +108,7 @@ public sealed partial class AlertWatch(
                 return true;
             }
 
-            cluster.Happened(await store.SetAsync(head, changed, open, audience.KeysOf(head.Topology), Describe,
+            cluster.Happened(await store.SetAsync(head, changed, open, audience.Of(head.Topology), Describe,
                 withEvents ? Describing(cluster) : null, cancellationToken));
             return true;
 
@@ -129,7 +125,7 @@ public sealed partial class AlertWatch(
 
     private Notice End(LiveCluster cluster, ClusterAlert alert, DateTimeOffset now, IAlertWording language)
     {
-        var endedAt = now.AddSeconds(-_timers[cluster.Head.Id].SecondsGone(alert));
+        var endedAt = now.AddSeconds(-_timers[cluster.Head.Id].Timers.SecondsGone(alert));
         var end = new ProblemNotices(language).Resolved(cluster.Head.Name, alert, endedAt);
         if (!AlertingEvents.MayStandForPause(alert.Kind))
             return end;
@@ -170,13 +166,13 @@ public sealed partial class AlertWatch(
     {
         var now = Microseconds.Since1970(time.GetUtcNow());
         var recovering = live.All.Where(cluster => NetworkPause.MayBeReported(cluster.Events, now)).Select(cluster => cluster.Head.Id);
-        Guid[] held = [.. _timers.Where(timers => timers.Value.HoldsEvents).Select(timers => timers.Key), .. recovering];
+        Guid[] held = [.. _timers.Where(one => one.Value.Timers.HoldsEvents).Select(one => one.Key), .. recovering];
         foreach (var id in await deliveries.DueAsync(held, TimeSpan.FromSeconds(2 * _hold), cancellationToken))
         {
             var cluster = live.Find(id);
             try
             {
-                await deliveries.QueueEventsAsync(id, cluster?.Head.Name ?? "", audience.KeysOf(cluster?.Head.Topology),
+                await deliveries.QueueEventsAsync(id, cluster?.Head.Name ?? "", audience.Of(cluster?.Head.Topology),
                     Describing(cluster), cancellationToken);
             }
             catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
@@ -194,26 +190,26 @@ public sealed partial class AlertWatch(
         var isDeploying = ClusterView.Of(status) is { Reports.Count: > 0 } view && Deployment.IsFirst(view, cluster.FirstStarts);
         var history = cluster.Events;
         var isPausedNow = NetworkSilence.IsTotal(ClusterView.Of(status));
-        var news = events.Where(e => !AlertingEvents.IsAlertedPause(e, history))
+        var news = events.Where(e => !FactEvent.IsFact(e.Kind) && !AlertingEvents.IsAlertedPause(e, history))
             .Where(e => !AlertingEvents.IsSymptomOfPause(e, history, isPausedNow));
         var isStart = news.ToLookup(e => e.Kind == EventKind.GroupStarted);
-        var arrivals = cluster.History.Arrivals(isStart[true])
-            .Where(arrival => !AlertingEvents.IsToldByPause(arrival, cluster.Events)).ToList();
+        var moves = cluster.History.Arrivals(isStart[true]).Where(arrival => !AlertingEvents.IsToldByPause(arrival, history))
+            .Select(arrival => arrival.AsMove())
+            .Concat(cluster.History.Watched.EndedBy(events.Select(e => e.Id).ToHashSet())).ToList();
         return silencing.CoversCluster || isDeploying ? [] :
         [
-            .. words.AllInBothLanguages(own => new FailoverNotices(own).Of(arrivals, status, silencing)),
+            .. words.AllInBothLanguages(own => new FailoverNotices(own).Of(moves, status, silencing)),
             .. words.AllInBothLanguages(own => new EventNotices(own, ClusterView.Of(status)).Of(isStart[false], earlier)),
         ];
     };
 
-    /// <summary>Alertmanager resolves an alert that is not repeated, and forgets all of them when it restarts.</summary>
     private async Task RepeatAsync(CancellationToken cancellationToken)
     {
         if (_repeatedAt is { } last && Math.Round(time.GetElapsedTime(last).TotalSeconds) < _repeat)
             return;
         _repeatedAt = time.GetTimestamp();
         var due = live.All.SelectMany(c => audience.Of(c.Head.Topology)
-            .Where(r => !r.IsMail && new Webhook(r.Address).NeedsRepeats && OpenIn(c).Count > 0)
+            .Where(r => r.NeedsRepeats && OpenIn(c).Count > 0)
             .Select(r => (c, r))).ToList();
         if (due.Count == 0 || !await store.IsOursToDecideAsync(cancellationToken))
             return;
@@ -223,7 +219,7 @@ public sealed partial class AlertWatch(
             if (database.Full)
                 unstored.Queue(head.Id, to, [.. OpenIn(cluster).Where(alert => !alert.Silenced).Select(Firing)], repeats: true);
             else
-                await deliveries.QueueRepeatAsync(head.Id, (to.Key, to.Shown), Firing, cancellationToken);
+                await deliveries.QueueRepeatAsync(head.Id, to, Firing, cancellationToken);
 
             Notice Firing(ClusterAlert alert) => _notices.Firing(head.Name, alert);
         }

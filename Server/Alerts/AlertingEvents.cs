@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
@@ -7,9 +8,6 @@ namespace ClusterPortal.Server.Alerts;
 /// <summary>Which events are sent as alerts. They are marked as they are stored, so that no restart loses one.</summary>
 public static class AlertingEvents
 {
-    /// <summary>What an agent kept through a long outage is history, not news.</summary>
-    private static readonly TimeSpan Oldest = TimeSpan.FromMinutes(10);
-
     /// <summary>What no problem covers. A group's start is sent only if it ends a failover.</summary>
     internal static readonly FrozenSet<string> Kinds = FrozenSet.ToFrozenSet(
         [
@@ -18,18 +16,21 @@ public static class AlertingEvents
         ],
         StringComparer.Ordinal);
 
+    /// <summary>What a node has stored long before it was enrolled, as in a cluster that is adopted, is history.</summary>
     /// <param name="behind">How far the node's clock is behind the portal's.</param>
-    public static bool IsDue(NodeEvent e, TimeSpan behind)
+    public static bool IsDue(NodeEvent e, TimeSpan behind, DateTimeOffset enrolledAt)
     {
         if (!Kinds.Contains(e.Kind))
             return false;
-        var age = DateTimeOffset.UtcNow - e.At;
+        var now = DateTimeOffset.UtcNow;
+        var age = now - e.At;
         // An event from the node's future is from another setting of its clock, so the present offset says nothing about it.
-        return (age - behind > -Oldest ? age - behind : age) < Oldest;
+        var trueAge = age - behind > -AlertPace.Window ? age - behind : age;
+        return trueAge < AlertPace.Window || trueAge < now - enrolledAt;
     }
 
     /// <summary>Whether it takes the node's clock to decide: by the portal's, the event does not look new.</summary>
-    public static bool IsInDoubt(NodeEvent e) => Kinds.Contains(e.Kind) && (DateTimeOffset.UtcNow - e.At).Duration() >= Oldest;
+    public static bool IsInDoubt(NodeEvent e) => Kinds.Contains(e.Kind) && (DateTimeOffset.UtcNow - e.At).Duration() >= AlertPace.Window;
 
     /// <summary>A long pause has opened an alert, so its report is no news.</summary>
     internal static bool IsAlertedPause(ClusterEvent e, IEnumerable<ClusterEvent> history)

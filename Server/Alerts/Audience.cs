@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Alerts;
@@ -22,10 +23,6 @@ public sealed class Audience(AlertSettingsStore store, LiveClusters live) : IDis
         var own = Recipient.Of(topology);
         return own.Count > 0 ? own : Defaults;
     }
-
-    /// <summary>As the queue names them.</summary>
-    public IReadOnlyList<(string Key, string Shown)> KeysOf(ClusterTopology? topology) =>
-        [.. Of(topology).Select(to => (to.Key, to.Shown))];
 
     /// <summary>One reading at a time, so that older settings never replace newer ones.</summary>
     public async Task ReadAsync(CancellationToken cancellationToken)

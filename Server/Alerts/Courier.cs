@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Alerting;
+
 namespace ClusterPortal.Server.Alerts;
 
 /// <summary>Takes one message to one recipient, in the language that the recipient gets.</summary>

@@ -1,4 +1,5 @@
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 

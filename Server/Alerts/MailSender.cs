@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Alerting;
 using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;

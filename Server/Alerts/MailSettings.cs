@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Alerting;
 
 namespace ClusterPortal.Server.Alerts;
 

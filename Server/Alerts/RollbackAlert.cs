@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -29,7 +30,7 @@ public sealed partial class RollbackAlert(
         });
         try
         {
-            await deliveries.QueueNowAsync(head.Id, audience.KeysOf(head.Topology), notice, CancellationToken.None);
+            await deliveries.QueueNowAsync(head.Id, audience.Of(head.Topology), notice, CancellationToken.None);
         }
         catch (Exception e) when (Database.IsAway(e) || e.GetBaseException() is Npgsql.PostgresException)
         {

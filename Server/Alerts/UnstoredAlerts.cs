@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
@@ -12,10 +13,10 @@ internal sealed class UnstoredAlerts
     public bool IsEmpty => _changes.Count == 0;
 
     /// <returns>The alerts as they will be stored.</returns>
-    public List<ClusterAlert> Add(ClusterStatus status, List<ClusterAlert> alerts, bool open, DateTimeOffset now)
+    public List<ClusterAlert> Add(ClusterStatus status, IReadOnlyList<ClusterAlert> alerts, bool open, DateTimeOffset now)
     {
         var opened = ApplyTo(status).Alerts.Open.ToDictionary(AlertTimers.Key, alert => alert.OpenedAt);
-        var dated = alerts.ConvertAll(alert => alert with { OpenedAt = opened.GetValueOrDefault(AlertTimers.Key(alert), now) });
+        var dated = alerts.Select(alert => alert with { OpenedAt = opened.GetValueOrDefault(AlertTimers.Key(alert), now) }).ToList();
         foreach (var alert in dated)
             _changes.Enqueue((alert, open, now));
         while (_changes.Count > MostChanges)

@@ -1,12 +1,12 @@
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Alerting;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
 
 /// <summary>The queue of alert messages while the database's disk is full. Each recipient gets its messages in order.</summary>
 public sealed class UnstoredDeliveries(TimeProvider time)
 {
-    private const int MostWaiting = 50;
-
     private readonly Lock _gate = new();
     private readonly List<DeliveryRow> _waiting = [];
 
@@ -20,7 +20,7 @@ public sealed class UnstoredDeliveries(TimeProvider time)
             RecipientKey = to.Key,
             Recipient = to.Shown,
             At = time.GetUtcNow(),
-            State = DeliveryRow.Pending,
+            State = AlertDelivery.Pending,
             Lines = [.. notices.Select(notice => notice.Headline())],
             Notices = StoredJson.Write(notices),
             Repeats = repeats,
@@ -34,7 +34,7 @@ public sealed class UnstoredDeliveries(TimeProvider time)
             var earlier = _waiting.FindAll(other => QueueOf(other) == QueueOf(message));
             if (message.Repeats && earlier.Count > 0)
                 return;
-            if (earlier.Count >= MostWaiting)
+            if (earlier.Count >= AlertPace.MostWaiting)
                 _waiting.Remove(earlier[1]); // the first may be on its way
             _waiting.Add(message);
         }

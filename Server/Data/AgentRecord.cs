@@ -5,6 +5,8 @@ namespace ClusterPortal.Server.Data;
 /// <param name="PublicKey">SubjectPublicKeyInfo, base64.</param>
 public sealed record AgentRecord(Guid Id, Guid ClusterId, string Node, string Kind, string PublicKey)
 {
+    public DateTimeOffset EnrolledAt { get; init; }
+
     public bool IsProbe => Kind == AgentKinds.Probe;
 }
 

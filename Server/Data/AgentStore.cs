@@ -11,7 +11,8 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         return await db.Agents.Where(a => a.RevokedAt == null && (only == null || a.ClusterId == only))
-            .Select(a => new AgentRecord(a.Id, a.ClusterId, a.Node, a.Kind, a.PublicKey)).ToListAsync(cancellationToken);
+            .Select(a => new AgentRecord(a.Id, a.ClusterId, a.Node, a.Kind, a.PublicKey) { EnrolledAt = a.EnrolledAt })
+            .ToListAsync(cancellationToken);
     }
 
     /// <summary>Uses up a token and enrols the node; an older agent of that node is revoked with it. Null: someone else used the token first, or it ran out.</summary>

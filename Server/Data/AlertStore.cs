@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -10,7 +11,6 @@ public sealed class AlertStore(
     IDbContextFactory<PortalDb> databases, EventStore events, DeliveryStore queue, Replica replica, TimeProvider time)
 {
     private const int ShownDeliveries = 10;
-    private const int MostInMessage = 500;
 
     /// <summary>Replicas see reports at different moments. Only the live one with the lowest id decides, so alerts do not flap.</summary>
     public async Task<bool> IsOursToDecideAsync(CancellationToken cancellationToken)
@@ -27,7 +27,7 @@ public sealed class AlertStore(
     /// <param name="waiting">If it is given, the events that wait to be sent go into that message too.</param>
     /// <returns>An event for each alert that was not open or resolved already.</returns>
     public async Task<IReadOnlyList<ClusterEvent>> SetAsync(ClusterHead cluster, IReadOnlyList<ClusterAlert> alerts, bool open,
-        IReadOnlyCollection<(string Key, string Shown)> recipients, Func<ClusterAlert, Notice> describe, DescribeEvents? waiting,
+        IReadOnlyCollection<Recipient> recipients, Func<ClusterAlert, Notice> describe, DescribeEvents? waiting,
         CancellationToken cancellationToken)
     {
         var (now, notices, happened) = (Microseconds.Truncate(time.GetUtcNow()), new List<Notice>(), new List<NodeEvent>());
@@ -48,7 +48,7 @@ public sealed class AlertStore(
             return [];
         if (notices.Count > 0 && waiting is not null)
             notices.AddRange(await DeliveryStore.TakeEventsAsync(db, cluster.Id, cluster.Name, waiting, cancellationToken));
-        foreach (var message in notices.Chunk(MostInMessage))
+        foreach (var message in notices.Chunk(Alert.MostNotices))
             await queue.QueueAsync(db, cluster.Id, recipients, message, cancellationToken);
         var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", happened);
         var stored = happened.Count == 0 ? []
@@ -90,7 +90,8 @@ public sealed class AlertStore(
         var deliveries = (await db.Deliveries.FromSql(
                 $"""
                 SELECT d.* FROM unnest({clusters}) AS c(id),
-                LATERAL (SELECT * FROM alert_deliveries WHERE cluster_id = c.id ORDER BY id DESC LIMIT {ShownDeliveries}) AS d
+                LATERAL (SELECT * FROM alert_deliveries WHERE cluster_id = c.id
+                  ORDER BY state = 'pending' AND error IS NOT NULL DESC, id DESC LIMIT {ShownDeliveries}) AS d
                 """)
                 .OrderByDescending(d => d.Id)
                 .Select(d => new

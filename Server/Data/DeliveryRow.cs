@@ -1,12 +1,10 @@
+using ClusterPortal.Shared.Alerting;
+
 namespace ClusterPortal.Server.Data;
 
 /// <summary>One message to one recipient, from the moment it is queued.</summary>
 public sealed class DeliveryRow
 {
-    public const string Pending = "pending";
-    public const string Delivered = "delivered";
-    public const string Failed = "failed";
-
     public long Id { get; init; }
 
     public Guid ClusterId { get; init; }

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.EntityFrameworkCore;
 
@@ -8,7 +9,6 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
 {
     private const int MostLines = 50;
     private const int MostWaitingApart = 10;
-    private const int MostWaiting = 50;
     private const int KeptPerCluster = 200;
 
     /// <summary>Longer than any attempt: after it, the replica that was sending is taken to be dead.</summary>
@@ -26,20 +26,21 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
     }
 
     /// <summary>Turns all waiting events of a cluster into messages for each recipient. Each event is taken once.</summary>
-    public async Task QueueEventsAsync(Guid clusterId, string cluster, IReadOnlyCollection<(string Key, string Shown)> recipients,
+    public async Task QueueEventsAsync(Guid clusterId, string cluster, IReadOnlyCollection<Recipient> recipients,
         DescribeEvents describe, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         await LockAsync(db, clusterId, cancellationToken);
-        foreach (var notice in await TakeEventsAsync(db, clusterId, cluster, recipients.Count > 0 ? describe : null, cancellationToken))
-            await QueueAsync(db, clusterId, recipients, [notice], cancellationToken);
+        var notices = await TakeEventsAsync(db, clusterId, cluster, recipients.Count > 0 ? describe : null, cancellationToken);
+        foreach (var message in AlertPace.Messages(notices, time.GetUtcNow()))
+            await QueueAsync(db, clusterId, recipients, message, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
     }
 
     /// <summary>Queues a notice, and makes whatever waits for these recipients due now.</summary>
     public async Task QueueNowAsync(
-        Guid clusterId, IReadOnlyCollection<(string Key, string Shown)> recipients, Notice notice, CancellationToken cancellationToken)
+        Guid clusterId, IReadOnlyCollection<Recipient> recipients, Notice notice, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
@@ -55,14 +56,14 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
     /// Queues the firing alerts again, unless a repeat waits. Going through the queue, a repeat never overtakes an alert's end.
     /// </summary>
     public async Task QueueRepeatAsync(
-        Guid clusterId, (string Key, string Shown) recipient, Func<ClusterAlert, Notice> describe, CancellationToken cancellationToken)
+        Guid clusterId, Recipient recipient, Func<ClusterAlert, Notice> describe, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         await LockAsync(db, clusterId, cancellationToken);
         var repeats = db.Deliveries.Where(d => d.ClusterId == clusterId && d.RecipientKey == recipient.Key && d.Repeats);
         var firing = await db.Alerts.AsNoTracking().Where(a => a.ClusterId == clusterId && !a.Silenced).ToListAsync(cancellationToken);
-        if (firing.Count == 0 || await repeats.AnyAsync(d => d.State == DeliveryRow.Pending, cancellationToken))
+        if (firing.Count == 0 || await repeats.AnyAsync(d => d.State == AlertDelivery.Pending, cancellationToken))
             return;
         await repeats.ExecuteDeleteAsync(cancellationToken);
         var row = Add(db, clusterId, recipient, repeats: true);
@@ -108,7 +109,7 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
     /// <param name="retry">Null: no further attempt.</param>
     public async Task FinishAsync(DeliveryRow delivery, string? error, TimeSpan? retry, CancellationToken cancellationToken)
     {
-        var state = error is null ? DeliveryRow.Delivered : retry is null ? DeliveryRow.Failed : DeliveryRow.Pending;
+        var state = error is null ? AlertDelivery.Delivered : retry is null ? AlertDelivery.Failed : AlertDelivery.Pending;
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await db.Database.ExecuteSqlAsync(
             $"""
@@ -142,21 +143,20 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
         return describe(taken.ConvertAll(e => EventStore.Shape(e, cluster)), earlier.ConvertAll(e => EventStore.Shape(e, cluster)));
     }
 
-    /// <summary>The notices are a message of their own, unless the recipient has a backlog. The caller holds the cluster's lock.</summary>
-    internal async Task QueueAsync(PortalDb db, Guid clusterId, IReadOnlyCollection<(string Key, string Shown)> recipients,
+    /// <summary>The caller holds the cluster's lock.</summary>
+    internal async Task QueueAsync(PortalDb db, Guid clusterId, IReadOnlyCollection<Recipient> recipients,
         IReadOnlyList<Notice> notices, CancellationToken cancellationToken)
     {
         var untried = await db.Deliveries
             .FromSql($"SELECT * FROM alert_deliveries WHERE cluster_id = {clusterId} AND state = 'pending' AND attempts = 0 FOR UPDATE")
             .ToListAsync(cancellationToken);
+        var since = time.GetUtcNow() - AlertPace.Window;
+        var recent = await db.Deliveries.AsNoTracking()
+            .Where(d => d.ClusterId == clusterId && d.At > since && d.State != AlertDelivery.Failed).ToListAsync(cancellationToken);
         foreach (var recipient in recipients)
         {
             var waiting = untried.Where(d => d.RecipientKey == recipient.Key).OrderBy(d => d.Id).ToList();
-            var shared = waiting is { Count: >= MostWaitingApart } and [.., { Repeats: false } last]
-                && last.Lines.Count + notices.Count <= MostLines ? last : null;
-            if (shared is null && waiting.Count >= MostWaiting)
-                (waiting[0].State, waiting[0].Error) = (DeliveryRow.Failed, "dropped: too many messages were waiting");
-            var row = shared ?? Add(db, clusterId, recipient, repeats: false);
+            var row = RowFor(db, clusterId, recipient, notices, waiting, recent.Where(d => d.RecipientKey == recipient.Key));
             row.Lines = [.. row.Lines, .. notices.Select(notice => notice.Headline())];
             row.Notices = StoredJson.Write(row.ReadNotices().Concat(notices));
         }
@@ -171,13 +171,34 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
         await db.NotifyAsync(Notifications.Alerts, clusterId, cancellationToken);
     }
 
-    private DeliveryRow Add(PortalDb db, Guid clusterId, (string Key, string Shown) recipient, bool repeats) => db.Deliveries.Add(new()
+    /// <summary>The notices get a row of their own, unless they join a summary of repeats, or the recipient has a backlog.</summary>
+    /// <param name="waiting">The recipient's messages that have not been tried, oldest first.</param>
+    private DeliveryRow RowFor(PortalDb db, Guid clusterId, Recipient recipient, IReadOnlyList<Notice> notices, List<DeliveryRow> waiting,
+        IEnumerable<DeliveryRow> recent)
+    {
+        var now = time.GetUtcNow();
+        var summary = waiting.Find(d => d.NextAttempt > now);
+        var earlier = recent.Select(d => (d.At, (IReadOnlyList<Notice>)d.ReadNotices()));
+        var heldUntil = recipient.NeedsRepeats ? null : AlertPace.HeldUntil(notices, summary?.ReadNotices() ?? [], earlier, now);
+        if (heldUntil is not null && summary is not null)
+            return summary;
+        summary?.NextAttempt = DateTimeOffset.UnixEpoch;
+        if (waiting is { Count: >= MostWaitingApart } and [.., { Repeats: false } last] && last.Lines.Count + notices.Count <= MostLines)
+            return last;
+        if (waiting.Count >= AlertPace.MostWaiting)
+            (waiting[0].State, waiting[0].Error) = (AlertDelivery.Failed, "dropped: too many messages were waiting");
+        var row = Add(db, clusterId, recipient, repeats: false);
+        row.NextAttempt = heldUntil ?? row.NextAttempt;
+        return row;
+    }
+
+    private DeliveryRow Add(PortalDb db, Guid clusterId, Recipient recipient, bool repeats) => db.Deliveries.Add(new()
     {
         ClusterId = clusterId,
         RecipientKey = recipient.Key,
         Recipient = recipient.Shown,
         At = time.GetUtcNow(),
-        State = DeliveryRow.Pending,
+        State = AlertDelivery.Pending,
         NextAttempt = DateTimeOffset.UnixEpoch,
         Repeats = repeats,
     }).Entity;

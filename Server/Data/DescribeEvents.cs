@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Data;

@@ -5,9 +5,6 @@ namespace ClusterPortal.Server.Data;
 /// <summary>The clusters, groups and nodes that a portal has seen running.</summary>
 public sealed class FirstStartStore(NpgsqlDataSource source)
 {
-    /// <summary>Stands for the whole topology of a cluster that a portal before 0.4.0 created.</summary>
-    public const string Everything = "*";
-
     public async Task<ILookup<Guid, string>> ReadAsync(Guid[] clusters, CancellationToken cancellationToken)
     {
         await using var command = source.Command("SELECT cluster_id, subject FROM first_starts WHERE cluster_id = ANY($1)", clusters);

@@ -21,6 +21,7 @@ using ClusterPortal.Server.Support;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Server.Trials;
 using ClusterPortal.Server.WhatIf;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Hosting;

@@ -53,19 +53,13 @@ public sealed partial class PortalCertificate
 
     public bool Exists => File.Exists(_file);
 
-    /// <summary>
-    /// When the certificate expires, if that is within two weeks; otherwise null. One that lives only for days is renewed later than
-    /// that, so it gets the last quarter of its life.
-    /// </summary>
+    /// <summary>When the certificate expires, if that is near; otherwise null.</summary>
     public DateTimeOffset? NearEnd()
     {
         if (_file is null)
             return null;
-        var certificate = Current().TargetCertificate;
-        var start = new DateTimeOffset(certificate.NotBefore);
-        var end = new DateTimeOffset(certificate.NotAfter);
-        var left = end - _time.GetUtcNow();
-        return left < UpkeepItem.Notice && left < (end - start) / 4 ? end : null;
+        var life = CertificateLife.Of(Current().TargetCertificate);
+        return life.IsEnding(_time.GetUtcNow()) ? life.Ends : null;
     }
 
     public void Configure(HttpsConnectionAdapterOptions https)

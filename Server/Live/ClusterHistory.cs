@@ -26,6 +26,8 @@ internal sealed record ClusterHistory
 
     public MoveDowntimes Downtimes => new(Record, StoredMoves);
 
+    public WatchedMoves Watched => new(Record, Facts.Events);
+
     private IReadOnlyList<AvailabilitySpan> StoredMoves { get; init; } = [];
 
     public static ClusterHistory Empty(ClusterTopology topology) => new(topology);
@@ -56,7 +58,7 @@ internal sealed record ClusterHistory
     public List<FailoverStory> Failovers(int most, DateTimeOffset now)
     {
         var own = FailoverStories.Tell(Events.Events, Record.Topology, Downtimes, Microseconds.Since1970(now)).Take(most).ToList();
-        var watched = WatchedMoves.Of(Record, Facts.Events).ToList();
+        var watched = Watched.All().ToList();
         return watched.Count == 0 ? own : [.. own.Concat(watched).OrderByDescending(story => story.StartedAt).Take(most)];
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Alerting;
 
 namespace ClusterPortal.Server.Live;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Install;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Localization;
 

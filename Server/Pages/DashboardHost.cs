@@ -3,6 +3,7 @@ using ClusterPortal.Client.Model;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Api;
+using ClusterPortal.Shared.Alerting;
 using Microsoft.AspNetCore.Components.Authorization;
 
 namespace ClusterPortal.Server.Pages;

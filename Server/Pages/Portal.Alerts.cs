@@ -2,6 +2,7 @@ using ClusterPortal.Client.Model;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Pages;

@@ -3,6 +3,7 @@ using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Topologies;
+using ClusterPortal.Shared.Alerting;
 
 namespace ClusterPortal.Server.Trials;
 

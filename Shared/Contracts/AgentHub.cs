@@ -115,6 +115,10 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
     /// <value>For rollout, between such members: what the second one needs to continue it, as JSON.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rollout { get; init; }
+
+    /// <value>Between members, as JSON: for send-alert the message, and for alert-record the record.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Alert { get; init; }
 }
 
 /// <param name="Findings">What the command found out, one finding a line of words; for run-check and self-test.</param>

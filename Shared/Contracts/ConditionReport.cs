@@ -65,6 +65,10 @@ public sealed record ConditionReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CertificateEnds { get; init; }
 
+    /// <value>When that certificate became valid. Agents before 0.8.0 do not tell.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CertificateBegins { get; init; }
+
     /// <value>When it reached that state.</value>
     public DateTimeOffset Since { get; init; }
 }

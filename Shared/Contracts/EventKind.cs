@@ -362,7 +362,7 @@ public static class EventKind
     /// <manual section="balancing" fields="service, server, detail"/>
     public const string CheckRecovered = "check-recovered";
 
-    /// <summary>A real server's certificate expires within two weeks. This repeats daily.</summary>
+    /// <summary>A real server's certificate expires soon. This repeats daily.</summary>
     /// <manual section="balancing" fields="service, server, days, ends"/>
     public const string CertificateEnding = "certificate-ending";
 

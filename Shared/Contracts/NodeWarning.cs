@@ -244,6 +244,12 @@ public static class NodeWarning
     /// <remarks>file: why</remarks>
     public const string FileNotApplied = "file-not-applied";
 
+    /// <summary>
+    /// Alerts <see href="monitoring.md#delivery-and-retries">do not reach a recipient</see>. A portal reports this for the cluster.
+    /// </summary>
+    /// <remarks>recipient: why</remarks>
+    public const string AlertUndelivered = "alert-undelivered";
+
     /// <summary>The node has more than 500 warnings or drift entries.</summary>
     public const string ReportTrimmed = "report-trimmed";
 

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>
@@ -16,6 +18,10 @@ public sealed record PortTest(string Group, string Node, int Port, TestFailure? 
 
     /// <value>The end of the certificate that a passing test was shown; null: none.</value>
     public DateTimeOffset? CertificateEnds { get; init; }
+
+    /// <value>When that certificate became valid. Agents before 0.8.0 do not tell.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CertificateBegins { get; init; }
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 }

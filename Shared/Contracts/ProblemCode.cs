@@ -93,7 +93,7 @@ public static class ProblemCode
 
     /// <summary>
     /// A check of its host (<c>item</c>) has failed: a program is not installed, DRBD is set up unsafely, or systemd holds the watchdog.
-    /// Or a PostgreSQL copy is set to read-only, or its certificate ends within two weeks.
+    /// Or a PostgreSQL copy is set to read-only, or its certificate ends soon.
     /// Or it is a standby, and <see href="served.md#standbys">a port that clients use</see> fails a test that the owner passes.
     /// </summary>
     /// <manual severity="warning" subject="node" details="resources.md"/>
@@ -333,7 +333,7 @@ public static class ProblemCode
 
     /// <summary>
     /// The certificate of a real server, a node or a VIP has expired. With the <c>reason</c> <c>certificate-ending</c>, it
-    /// expires within two weeks.
+    /// expires soon.
     /// </summary>
     /// <manual severity="warning" subject="real server, group/condition, group, service" details="served.md#certificates"/>
     public const string CertificateExpired = "certificate-expired";

@@ -142,6 +142,10 @@ public sealed record CheckReport
 
     /// <value>When the server's TLS certificate expires. Null: it showed no certificate.</value>
     public DateTimeOffset? CertificateEnds { get; init; }
+
+    /// <value>When that certificate became valid. Agents before 0.8.0 do not tell.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CertificateBegins { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<CheckState>))]

@@ -55,6 +55,10 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? CertificateEnds { get; init; }
 
+    /// <value>When that certificate became valid. Agents before 0.8.0 do not tell.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CertificateBegins { get; init; }
+
     /// <value>Why the test fails or cannot run, or how many requests a probe loses.</value>
     public string? Detail { get; init; }
 

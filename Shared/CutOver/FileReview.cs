@@ -7,6 +7,7 @@ namespace ClusterPortal.Shared.CutOver;
 internal sealed class FileReview
 {
     private const int MostLines = 20;
+    private const string Mail = "/alerts/mail";
 
     private readonly List<NodeFiles> _all;
     private readonly List<NodeFiles> _read;
@@ -28,8 +29,10 @@ internal sealed class FileReview
         foreach (var former in earlier.TakeWhile(_ => _open.Count > 0).Select(Differences))
             _open.RemoveAll(found => !found.IsAmong(former));
         _edited = [.. all.Except(_open)];
-        if (_open is [] || !mayCarry || CarryOver.Of(earlier is [var first, ..] ? first : topology, topology, _read) is not { } merged
-            || TopologyRules.CheckChange(merged, topology).Any(problem => problem.Severity == "error"))
+        if (_open is [] || !mayCarry)
+            return;
+        var merged = WithMail(CarryOver.Of(earlier is [var first, ..] ? first : topology, topology, _read) ?? topology);
+        if (TopologyRules.CheckChange(merged, topology).Any(problem => problem.Severity == "error"))
             return;
         var left = Differences(merged);
         if (!_edited.TrueForAll(edit => edit.IsAmong(left)))
@@ -61,11 +64,20 @@ internal sealed class FileReview
 
     /// <summary>Whether the node would run other checks, or on other interfaces, after the merge.</summary>
     public bool Changes(string node) =>
-        _carried.Exists(found => found.Node == node && !found.Setting.EndsWith("/preferences", StringComparison.Ordinal));
+        _carried.Exists(found => found.Node == node && found.Setting != Mail
+            && !found.Setting.EndsWith("/preferences", StringComparison.Ordinal));
 
     private static Sentence ErrorIn(NodeFiles own) => own.Report.Lines.FirstOrDefault(l => l.Outcome == ImportOutcome.Error) is { } line
         ? $"{own.PlaceOf(line)}: {line.Said}"
         : Sentence.Join(own.Report.Problems.Select(problem => Sentence.Reported(problem.Message)));
+
+    /// <summary>A watch leaves the recipients out, because keepalived still mails them itself.</summary>
+    private ClusterTopology WithMail(ClusterTopology topology)
+    {
+        var lacking = _read.Where(own => _open.Exists(found => found.Node == own.Node && found.Setting == Mail));
+        var all = topology.Alerts.Mail.Union(lacking.SelectMany(own => own.Report.Topology!.Alerts.Mail), StringComparer.Ordinal);
+        return topology with { Alerts = topology.Alerts with { Mail = [.. all] } };
+    }
 
     private List<FileDifference> Differences(ClusterTopology topology) => [.. _read.SelectMany(own => own.Differences(topology))];
 

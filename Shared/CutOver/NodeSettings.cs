@@ -28,8 +28,8 @@ internal static class NodeSettings
             Timing = timing == new Timing() || files.Timing == new Timing() ? files.Timing : timing,
             FenceDevices = files.FenceDevices is [] ? [] : declared.FenceDevices,
             PingGroups = files.PingGroups is [] ? [] : declared.PingGroups,
-            // Of the recipients, a predecessor knows only mail addresses.
-            Alerts = files.Alerts.Mail is [] ? files.Alerts : files.Alerts with { Mail = declared.Alerts.Mail },
+            // Of the recipients, a predecessor knows only mail addresses, and a further one takes nothing from it.
+            Alerts = files.Alerts with { Mail = [.. files.Alerts.Mail.Where(declared.Alerts.Mail.Contains)] },
         };
         var neverPreempts = topology.Groups.Where(group => IsAlwaysLast(group, on))
             .Select(group => $"/groups/{Counterpart(files, group)?.Name}/failback/").ToList();

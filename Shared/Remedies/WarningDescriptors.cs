@@ -130,6 +130,8 @@ public static class WarningDescriptors
         new(NodeWarning.CannotFork, Warning, WholeNode,
             $"End the program that has too many processes or threads, or raise the limit: \"TasksMax\" of a unit or slice, "
             + $"\"pids.max\" of a container, or \"kernel.pid_max\"."),
+        new(NodeWarning.AlertUndelivered, Warning, BeforeColon,
+            $"Repair or remove that recipient, and run \"clusterportal alerts test\". The warning ends when a message arrives."),
         new(NodeWarning.DiskLow, Warning, WholeNode, $"Free some space on the file system of the agent's state directory."),
         new(NodeWarning.StateUnwritable, Warning, WholeNode,
             $"Repair the disk of the state directory, remount it read-write, or free some space."),

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status.Diagnosis;
 
 namespace ClusterPortal.Shared.Status;
 
@@ -50,7 +51,7 @@ public sealed record ClientOutcome(ServedStatus Seen, int Addresses, ClusterProb
     /// <summary>A problem of a group or node may concern only some of its VIPs.</summary>
     private static bool Hits(ClusterProblem problem, ServedStatus seen, ClusterView view) => problem.Code switch
     {
-        ProblemCode.NotServed => seen.State == ServedState.NotServed,
+        ProblemCode.NotServed => seen.State == ServedState.NotServed || problem.Data.GetValueOrDefault("reason") == FailingChecks.Reason,
         ProblemCode.GroupDown or ProblemCode.GroupBlocked => view.OwnerOf(seen.Group) is null
             && !MayBeServedByUnheardPeer(view, problem, seen),
         ProblemCode.AddressNowhere or ProblemCode.NotAnnounced => seen.Address is { } vip && !view.AnnouncersOf(vip).Any(),

@@ -54,7 +54,7 @@ SETUPS = {setup.name: setup for setup in [
           "A portal [watches](guides/watch.md) keepalived, which tracks HAProxy with a weighted script. keepalived decides what clients "
           "get, and gives the VIP back to the node with the higher priority.", HAPROXY, ["lb1", "lb2"],
           has_portal=True, preferred="lb1", take_out="systemctl stop keepalived"),
-    Setup("pair", "An HAProxy pair without a portal", "This is the [quick start](guides/pair.md), with an alert command.",
+    Setup("pair", "An HAProxy pair without a portal", "This is the [quick start](guides/pair.md), with its webhook.",
           HAPROXY, ["lb1", "lb2"]),
     Setup("portal", "An HAProxy pair with a portal", "This is the same pair after you [add a portal](everyday.md#add-a-portal).",
           HAPROXY, ["lb1", "lb2"], has_portal=True),

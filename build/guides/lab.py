@@ -92,7 +92,7 @@ class Lab:
             raise Failure(f"The lab's router has ended: {log.read_text()}")
 
     def offer(self, packages, agent):
-        for file in [HERE / "traffic", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
+        for file in [HERE / "traffic", HERE / "inbox", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
             shutil.copy(file, self.share)
         if PREVIOUS_PACKAGES.exists():
             shutil.copytree(PREVIOUS_PACKAGES, self.share / "previous")

@@ -62,7 +62,7 @@ public sealed class UnverifiedTlsTests
         });
 
         Assert.True(outcome.Ok, outcome.Detail.ToString());
-        Assert.Equal(Expiry, outcome.CertificateEnds);
+        Assert.Equal(new(DateTimeOffset.UnixEpoch, Expiry), outcome.Certificate!.Value);
     }
 
     [Fact]

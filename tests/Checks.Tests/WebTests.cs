@@ -34,7 +34,7 @@ public sealed class WebTests(Nginx nginx, Tinyproxy tinyproxy) : IClassFixture<N
         await nginx.FailsAsync(Secure with { VerifyCertificate = true }, "not trusted", Nginx.SignedByItself);
         await nginx.FailsAsync(Secure with { VerifyCertificate = true }, "has expired", Nginx.Expired);
         await nginx.FailsAsync(Secure, "TLS handshake failed");
-        var ends = (await nginx.AskAsync(Secure, Nginx.Tls)).CertificateEnds;
+        var ends = (await nginx.AskAsync(Secure, Nginx.Tls)).Certificate?.Ends;
         Assert.Equal(5, Math.Round((ends!.Value - DateTimeOffset.UtcNow).TotalDays));
     }
 

@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.Time.Testing;
@@ -26,7 +27,7 @@ public sealed class ConfirmedReportTests(PortalFixture portal)
         var watching = cluster.Snapshots.Watch().Next.CountAsync(leaving.Token).AsTask();
         Assert.True(cluster.IsWatched);
 
-        var timers = new AlertTimers(silenceSeconds: 45, holdSeconds: 15);
+        var timers = new TimedAlerts(silenceSeconds: 45, holdSeconds: 15);
         for (var second = 0; second < 15; second++)
         {
             Assert.Empty(timers.Look(cluster, time.GetUtcNow()));

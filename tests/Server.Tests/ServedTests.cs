@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

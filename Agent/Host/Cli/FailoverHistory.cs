@@ -12,10 +12,8 @@ internal sealed record FailoverHistory(IReadOnlyList<FailoverStory> Moves, IRead
     public static FailoverHistory Read(string state, ClusterStatus status)
     {
         var answers = Members.ThroughAgent(state).Facts([.. status.Nodes.Where(node => node.Connected).Select(node => node.Name)]);
-        var events = from answer in answers
-                     from e in answer.Value
-                     select new ClusterEvent(e.Order, status.Cluster.Name, answer.Key, e.Order, e.At, e.Kind, e.Severity, e.Data);
+        var events = MemberFailovers.EventsOf(status.Cluster.Name, answers);
         var missing = status.Topology.Nodes.Select(node => node.Name).Where(node => !answers.ContainsKey(node));
-        return new(MemberFailovers.Of([.. events], status.Topology), [.. missing]);
+        return new(MemberFailovers.Of(events, status.Topology), [.. missing]);
     }
 }

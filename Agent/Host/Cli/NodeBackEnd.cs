@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.PortalCommands;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
@@ -20,6 +21,8 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
 
     public IActionBackEnd Actions => new NodeActions(parsed, time);
 
+    public IAlertBackEnd Alerts => new NodeAlerts(_state, time);
+
     public CancellationToken Cancel => CancellationToken.None;
 
     public IClusterReader Reader => new NodeReader(_state, time);
@@ -27,6 +30,8 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
     /// <value>Null: the node is in no cluster, or the user may not read that.</value>
     private AgentIdentity? Identity =>
         Directory.Exists(_state) && !ControlPaths.IsForbidden(_state) ? StateDirectory.Open(_state).ReadIdentity() : null;
+
+    private bool IsOfAlerts => parsed.Tokens.FirstOrDefault(token => token.Type == TokenType.Command)?.Value == AlertVerbs.Name;
 
     /// <param name="cluster">The one that the user means, if they have said so.</param>
     public async Task<int> RunAsync(string? cluster, Func<IBackEnd, Task<int>> command)
@@ -42,6 +47,8 @@ internal sealed class NodeBackEnd(ParseResult parsed, TimeProvider time) : IBack
 
         if (OwnService.VerbOf(parsed) is { } verb && Identity?.Portal is not null)
             return await OwnService.RunAsync(parsed, verb, command);
+        if (IsOfAlerts && Identity?.Portal is not null)
+            return await Session.RunAsync(parsed, session => command(new PortalBackEnd(session)));
         var exitCode = await command(this);
         if (parsed.GetValue(Flags.Reason) is { } reason && !parsed.GetValue(Flags.DryRun))
             Record(reason);

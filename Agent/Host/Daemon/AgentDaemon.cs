@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.Daemon.Alerting;
 using ClusterPortal.Agent.Host.Daemon.Changes;
 using ClusterPortal.Agent.Host.Daemon.Commands;
 using ClusterPortal.Agent.Host.Daemon.Loop;
@@ -9,6 +10,7 @@ using ClusterPortal.Agent.Host.Inspection;
 using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Peers;
 using ClusterPortal.Agent.Host.Peers.Portal;
+using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Events;
@@ -38,7 +40,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly RevisionFollower _revisions;
     private readonly RolloutDriver _rollouts;
     private readonly ActionDriver _actions;
-    private readonly AlertHook _alerts;
+    private readonly AlertDuty _alerts;
 
     public AgentDaemon(DaemonParts host)
     {
@@ -63,12 +65,12 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Shutdown = new(_loop, _revisions, _resources.LeftOvers, _resources.Programs, _state.Board, host.Time);
 
         // The ways in: the control socket, other members, monitoring and the portal.
-        var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, host);
-        status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection];
+        View = new(status, _peers.NewClient(), _handovers);
+        var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, View, host);
         _rollouts = new(host.State, () => Memory.Revision!, host.Time, log) { Events = Events };
         _actions = new(host.State.Path, _state.Node, host.Time, log);
-        View = new(status, _peers.NewClient(), _handovers);
-        _alerts = new(_state, View, _peers.NewClient());
+        _alerts = new(_state, View, Members.Through(_peers.NewClient(), _state.Node, command => Control!.AnswerMember(command)));
+        status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection, _alerts];
         Control = Commands(commands, status);
         _peers.Serve(Control.AnswerMember);
         Duties = new(status, _revisions, Control)

@@ -101,9 +101,12 @@ internal sealed class HealthPart : IReportSource, IDisposable
     /// <summary>An operator's cleanup.</summary>
     public void Forget(string group)
     {
-        _verifier?.Dismiss(group);
+        _verifier?.Repeat(group);
         _ports?.Forget(group);
     }
+
+    /// <inheritdoc cref="VipVerifier.Dismiss"/>
+    public void DismissTests(string group) => _verifier?.Dismiss(group);
 
     public void Dispose()
     {

@@ -143,7 +143,8 @@ public sealed partial class StateDirectory
     internal void WriteOpenPorts(string[] ports) => AtomicFile.WriteJson(OpenPortsFile, ports, StateJson.Default.StringArray);
 
     /// <summary>A damaged file is no warning, because the other members have the record too.</summary>
-    internal AlertRecord ReadAlertRecord() => AlertRecord.None.OrNewer(AtomicFile.ReadJson(AlertFile, StateJson.Default.AlertRecord).Value);
+    internal AlertRecord ReadAlertRecord() =>
+        AlertRecord.None.MergedWith(AtomicFile.ReadJson(AlertFile, StateJson.Default.AlertRecord).Value);
 
     internal void WriteAlertRecord(AlertRecord record) => AtomicFile.WriteJson(AlertFile, record, StateJson.Default.AlertRecord);
 

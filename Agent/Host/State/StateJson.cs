@@ -13,6 +13,7 @@ namespace ClusterPortal.Agent.Host.State;
 [JsonSerializable(typeof(FileRecord))]
 [JsonSerializable(typeof(HeartbeatKey[]))]
 [JsonSerializable(typeof(LostEdit[]))]
+[JsonSerializable(typeof(QueuedAlert))]
 [JsonSerializable(typeof(StoredSecrets))]
 [JsonSerializable(typeof(StoredSignals))]
 [JsonSerializable(typeof(string[]))]

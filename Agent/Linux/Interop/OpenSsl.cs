@@ -64,6 +64,9 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Crypto)]
     public static partial nint X509_get0_notAfter(nint certificate);
 
+    [LibraryImport(Crypto)]
+    public static partial nint X509_get0_notBefore(nint certificate);
+
     /// <param name="fields">A struct tm.</param>
     [LibraryImport(Crypto)]
     public static partial int ASN1_TIME_to_tm(nint time, Span<int> fields);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Security.Authentication;
+using ClusterPortal.Shared.Contracts;
 using static ClusterPortal.Agent.Linux.Interop.OpenSsl;
 
 namespace ClusterPortal.Agent.Linux.Tls;
@@ -26,17 +27,10 @@ internal sealed class TlsSession : IDisposable
 
     public static bool IsSupported => Context != 0;
 
-    public DateTimeOffset? CertificateEnds
-    {
-        get
-        {
-            Span<int> tm = stackalloc int[16];
-            var certificate = SSL_get0_peer_certificate(_ssl);
-            return certificate != 0 && ASN1_TIME_to_tm(X509_get0_notAfter(certificate), tm) == 1 && tm[5] + 1900 is > 0 and var year
-                ? new DateTimeOffset(year, tm[4] + 1, tm[3], tm[2], tm[1], tm[0], TimeSpan.Zero)
-                : null;
-        }
-    }
+    public CertificateLife? Certificate =>
+        SSL_get0_peer_certificate(_ssl) is not 0 and var certificate && TimeOf(X509_get0_notAfter(certificate)) is { } ends
+            ? new(TimeOf(X509_get0_notBefore(certificate)), ends)
+            : null;
 
     /// <summary>SNI takes no address (RFC 6066, 3). OpenSSL leaves out a name that is empty or too long.</summary>
     public void IndicateServerName(string host)
@@ -88,6 +82,14 @@ internal sealed class TlsSession : IDisposable
     }
 
     public void Dispose() => _ssl.Dispose();
+
+    private static DateTimeOffset? TimeOf(nint time)
+    {
+        Span<int> tm = stackalloc int[16];
+        return ASN1_TIME_to_tm(time, tm) == 1 && tm[5] + 1900 is > 0 and var year
+            ? new DateTimeOffset(year, tm[4] + 1, tm[3], tm[2], tm[1], tm[0], TimeSpan.Zero)
+            : null;
+    }
 
     private static unsafe nint CreateContext()
     {

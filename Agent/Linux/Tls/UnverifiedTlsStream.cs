@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Security.Authentication;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Linux.Tls;
 
@@ -19,7 +20,7 @@ public sealed class UnverifiedTlsStream(Stream transport) : Stream
     /// <value>False on a host without OpenSSL 3.</value>
     public static bool IsSupported => TlsSession.IsSupported;
 
-    public DateTimeOffset? CertificateEnds => _session.CertificateEnds;
+    public CertificateLife? Certificate => _session.Certificate;
 
     public override bool CanRead => true;
 

@@ -13,20 +13,34 @@ internal static class MemberFailovers
     /// <summary>The coordinator's order and the end of the start that it asks for are at most this far apart.</summary>
     private const long LongestStartUs = 600_000_000;
 
-    /// <summary>Newest first.</summary>
+    /// <summary>The latest ones, newest first.</summary>
     /// <param name="events">Facts, and the events that name the causes. Each node's are complete from its oldest event on.</param>
-    public static List<FailoverStory> Of(IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
+    public static List<FailoverStory> Of(IReadOnlyList<ClusterEvent> events, ClusterTopology topology) =>
+        [.. WithArrivals(events, topology).Select(move => move.Story).OrderByDescending(story => story.StartedAt).Take(Most)];
+
+    /// <summary>All of them, each with the fact that its group has started, if it has.</summary>
+    public static IEnumerable<(FailoverStory Story, Fact? Arrival)> WithArrivals(
+        IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
     {
         var record = new OutageRecord(events, topology);
         var orders = events.Where(e => e.Kind == EventKind.OrderGiven).OrderBy(e => e.Order).ToList();
         var oldest = events.GroupBy(e => e.Node, StringComparer.Ordinal).Select(ofNode => ofNode.MinBy(e => e.Order)!).ToList();
-        var moves = from declared in topology.Groups
-                    where !declared.OnEveryMember
-                    from outage in record.Of(declared)
-                    where IsOneMove(declared, outage, orders) || !MayHideOwner(topology, declared, outage, oldest)
-                    select Tell(declared, outage, orders, events);
-        return [.. moves.OfType<FailoverStory>().OrderByDescending(move => move.StartedAt).Take(Most)];
+        return from declared in topology.Groups
+               where !declared.OnEveryMember
+               from outage in record.Of(declared)
+               where IsOneMove(declared, outage, orders) || !MayHideOwner(topology, declared, outage, oldest)
+               let story = Tell(declared, outage, orders, events)
+               where story is not null
+               select (story, outage.Facts.LastOrDefault(fact => fact.IsArrival));
     }
+
+    /// <param name="answers">By node.</param>
+    public static List<ClusterEvent> EventsOf(string cluster, Dictionary<string, IReadOnlyList<NodeEvent>> answers) =>
+    [
+        .. from answer in answers
+           from e in answer.Value
+           select new ClusterEvent(e.Order, cluster, answer.Key, e.Order, e.At, e.Kind, e.Severity, e.Data),
+    ];
 
     /// <summary>The coordinator has ordered the start for the very fault that began the outage, so no third node served between.</summary>
     private static bool IsOneMove(Group group, RecordedOutage outage, List<ClusterEvent> orders) =>

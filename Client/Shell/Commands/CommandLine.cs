@@ -71,7 +71,7 @@ internal sealed class CommandLine(string program, INodeProgram node)
 
     private static IEnumerable<Command> OnlyOfPortal() =>
     [
-        LoginCommands.Login(), LoginCommands.Logout(), ImportCommand.Build(), CollectCommand.Build(), AlertCommands.Build(),
+        LoginCommands.Login(), LoginCommands.Logout(), ImportCommand.Build(), CollectCommand.Build(),
         AvailabilityCommand.Build(), .. PortalActions.OnlyOfPortal(), Operations.Wait(), Operations.Cancel(),
         AccessCommands.Create(), AccessCommands.Delete(),
     ];

@@ -46,7 +46,7 @@ internal static class HelpExamples
         new("edit --set /timing/deadtimeMs=1000 --set /timing/keepaliveMs=200 --set /timing/warntimeMs=500", "Fail over within 1 s"),
         new("edit --set /virtualServices/http/persistence/timeoutSeconds=600", "Keep each client on one real server"),
         new("edit --add /alerts/mail=ops@example.org", "Have the portal send alerts by mail"),
-        new("edit --set '/alerts/command=[/usr/local/bin/page-me]'", "Alerts without a portal: it gets $CLUSTERPORTAL_VERDICT"),
+        new("edit --set '/alerts/command=[/usr/local/bin/page-me]'", "Run a program for each alert: it gets $CLUSTERPORTAL_MESSAGE"),
         new("edit --set /virtualServices/http/scheduler=rr", "Balance by round robin"),
         new("edit --set /virtualServices/http/realServers/web1/weight=5", "Give a real server more clients"),
         new("export", "Print the configuration; redirect it to a file as a backup"),

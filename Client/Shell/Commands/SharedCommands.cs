@@ -17,6 +17,7 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
     [
         WithExitCode(StatusVerb.Build(), (parsed, backEnd) => new StatusVerb(parsed, backEnd.Reader, backEnd.Cancel).RunAsync()),
         Get(),
+        Alerts(),
         Reading(new(EventsVerb.Build(), EventsVerb.RunAsync)),
         Reading(new(ConnectionsVerb.Build(), ConnectionsVerb.RunAsync)),
         Reading(new(ReportVerb.Build(), ReportVerb.RunAsync)),
@@ -44,6 +45,19 @@ internal sealed class SharedCommands(INodeProgram node, bool staysOnNode)
         Array.ForEach([.. GetVerb.Lists().Select(Reading), .. GetCommand.OnlyOfPortal()], get.Add);
         return get;
     }
+
+    private Command Alerts()
+    {
+        var alerts = OfAlerts(AlertVerbs.List(), verbs => verbs.ListAsync());
+        Array.ForEach([OfAlerts(AlertVerbs.Test(), verbs => verbs.TestAsync()), .. AlertCommands.All()], alerts.Add);
+        return alerts;
+    }
+
+    private Command OfAlerts(Command command, Func<AlertVerbs, Task> run) => WithExitCode(command, async (parsed, backEnd) =>
+    {
+        await run(new(parsed, backEnd.Alerts, backEnd.Cancel));
+        return (int)ExitCode.Ok;
+    });
 
     private Command Reading(ReadingVerb verb) => WithExitCode(verb.Command, async (parsed, backEnd) =>
     {

@@ -10,13 +10,11 @@ internal static class WebhookVerbs
     public static PartVerb Add()
     {
         var url = PartVerb.Subject("url", "It is stored as a secret.");
-        var command = new Command("webhook", "Have the portal send alerts to a URL, such as one of Slack. Without a portal, use "
-            + "\"edit --set /alerts/command=[PROGRAM]\".") { url };
+        var command = new Command("webhook", "Send alerts to a URL, such as one of Slack.") { url };
         return new(command, (args, draft) =>
         {
             Webhooks(draft).Add((JsonNode)args.GetRequiredValue(url));
-            if (draft.HasPortal)
-                draft.NextSteps.Add($"Try it: clusterportal alerts test -c {draft.Document["name"]}");
+            draft.NextSteps.Add("Try it: clusterportal alerts test" + (draft.HasPortal ? $" -c {draft.Document["name"]}" : ""));
         });
     }
 

@@ -11,5 +11,7 @@ internal sealed class PortalBackEnd(Session session) : IBackEnd
 
     public IActionBackEnd Actions => new PortalActions(session);
 
+    public IAlertBackEnd Alerts => new PortalAlerts(session);
+
     public CancellationToken Cancel => session.Cancel;
 }

@@ -9,6 +9,8 @@ internal interface IBackEnd
 
     IActionBackEnd Actions { get; }
 
+    IAlertBackEnd Alerts { get; }
+
     /// <value>A signal has ended the command.</value>
     CancellationToken Cancel { get; }
 }

@@ -36,6 +36,10 @@ internal static class FailoverView
         }
     }
 
-    private static string? Check(FailoverStory move) =>
-        string.IsNullOrEmpty(move.ConditionError) ? move.Condition : $"{move.Condition}: {move.ConditionError}";
+    private static string? Check(FailoverStory move) => move switch
+    {
+        { ConditionError: null or "" } => move.Condition,
+        { Condition: null } => move.ConditionError,
+        _ => $"{move.Condition}: {move.ConditionError}",
+    };
 }

@@ -88,7 +88,9 @@ internal static class Wording
     public static string Downtime(ShownDowntime downtime) => Downtime(downtime, Length(downtime.Ms));
 
     public static string Cause(OutageCause cause) =>
-        cause.MoveCause is { } word ? $"{Find("Cause_" + word) ?? word}: {cause.Message}" : cause.Message;
+        cause.MoveCause is { } word ? $"{MoveCause(word)}: {cause.Message}" : cause.Message;
+
+    public static string MoveCause(string word) => Find("Cause_" + word) ?? word;
 
     public static string Reason(string word) => Find("Reason_" + word) ?? word;
 

@@ -62,7 +62,11 @@ public sealed partial class AvailabilityRecorder(
         if (cluster.ChangedSince(ref watched.Seen, now) is { } status)
             watched.View = ClusterView.Of(status, now);
         var facts = watched.Status.Look(watched.View!, cluster.History, cluster.FirstStarts, cluster.NewestReport ?? now, now);
-        return facts.Count == 0 ? null : new(head.Id, head.Name, Agent: null, Speaker, facts.ConvertAll(fact => fact.AsEvent(clock, now)));
+        if (facts.Count == 0)
+            return null;
+        var told = facts.ConvertAll(fact => fact.AsEvent(clock, now));
+        var moves = told.Where((_, i) => facts[i].MovesWatchedVip).ToHashSet();
+        return new(head.Id, head.Name, Agent: null, Speaker, told) { IsAlert = moves.Contains };
     }
 
     /// <param name="facts">The next look finds those again that are not stored.</param>

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Live.Availability;
@@ -10,6 +11,7 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
     private StatusFacts _status = new();
     private ReportedFacts _reported = new();
     private WatchedTableFacts _tables = new();
+    private WatchedCauses _causes = new();
     private DateTimeOffset? _lookedAt;
 
     /// <summary>Call it once a second, and store the facts before the next call.</summary>
@@ -23,7 +25,12 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
         var counted = _expected.In(view, starts, now);
         _watched.Look(counted, reportedAt, now);
         var record = history.Record;
-        return [.. _reported.Look(view, record, now), .. _tables.Look(view, record, now), .. _status.Look(view, counted, record, now)];
+        var reported = _reported.Look(view, record, now);
+        return
+        [
+            .. reported, .. _causes.Look(view, reported, now), .. _tables.Look(view, record, now),
+            .. _status.Look(view, counted, record, now),
+        ];
     }
 
     /// <summary>This portal stops watching, so what it has seen says nothing about the time until its next look.</summary>
@@ -37,5 +44,6 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
         _status = new();
         _reported = new();
         _tables = new();
+        _causes = new();
     }
 }

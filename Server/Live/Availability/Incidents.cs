@@ -144,7 +144,7 @@ internal static class Incidents
 
     private static bool IsPlanned(SpanRun gap) => gap.To - gap.From <= LongestPlanned
         && gap.Spans.Exists(span =>
-            span.IsFromEvents && Downtime.IsPlanned(span.Cause!.MoveCause) && span.Length * 2 >= gap.To - gap.From);
+            span.IsFromEvents && MoveCauses.IsPlanned(span.Cause!.MoveCause) && span.Length * 2 >= gap.To - gap.From);
 
     private static Incident Describe((SubjectKind Kind, string Name) subject, List<SpanRun> gaps, DateTimeOffset now, DateTimeOffset until)
     {

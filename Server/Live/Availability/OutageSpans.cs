@@ -3,6 +3,7 @@ using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Outages;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live.Availability;
@@ -59,6 +60,8 @@ internal sealed class OutageSpans(ClusterHistory history, ClusterStatus status)
         var story = move is { WasOnlyPaused: false } ? move.Story : null;
         var cause = OutageCauses.Of(outage, move, shared.Group.Name, history.Events.Events);
         var watchedMove = cause.Code == OutageCause.Failover ? WatchedMoves.IdOf(outage) : null;
+        if (watchedMove is not null && history.Watched.CauseOf(outage) is { } fault)
+            cause = cause with { Message = Sentence.Text(Paragraph.Of([fault, cause.Message])) };
         var span = new AvailabilitySpan(status.Cluster.Id, "", -Math.Max(1, outage.FirstOrder), ServedState.NotServed, end - length, end)
         {
             IsOpen = outage.Lasts,
@@ -81,7 +84,7 @@ internal sealed class OutageSpans(ClusterHistory history, ClusterStatus status)
         if (!facts.Any(fact => fact.IsArrival) || Subjects.Parse(facts[0].Key.Subject).Kind == SubjectKind.Service)
             return null;
         var moves = Arrivals.FindAll(one => one.Fact is { } fact && facts.Contains(fact) && one.Story.Cause != OrderCause.FirstStart);
-        return moves.Find(one => !Downtime.IsPlanned(one.Story.Cause)) ?? moves.FirstOrDefault();
+        return moves.Find(one => !MoveCauses.IsPlanned(one.Story.Cause)) ?? moves.FirstOrDefault();
     }
 
     private IReadOnlyList<CandidateReport> CandidatesOf(FailoverStory story) =>

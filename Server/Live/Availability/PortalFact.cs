@@ -20,6 +20,8 @@ internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue
     /// <value>An observer has seen it of the previous software.</value>
     public bool IsWatched { get; init; }
 
+    public bool MovesWatchedVip => IsWatched && Key.Signal == Signal.Holds && Former != Value;
+
     /// <summary>Null unless the fact is an outage in the status.</summary>
     public static OutageCause? CauseOf(Fact fact) => fact.Said(Code) is { } code && fact.Said(FactEvent.Detail) is { } message
         ? new(code, message) { MoveCause = fact.Said(MoveCause) }

@@ -166,7 +166,7 @@ internal sealed class ReportedFacts
             return null;
         var waits = !view.ReportOf(group.Owners[0])!.IsObserving();
         var from = told == SignalValue.Good ? LastHeld(view, key) : null;
-        return new(new(key, told, SignalValue.Bad, from, now), waits ? now + Patience : now);
+        return new(new(key, told, SignalValue.Bad, from, now) { IsWatched = !waits }, waits ? now + Patience : now);
     }
 
     private sealed record Difference(PortalFact Fact, DateTimeOffset DueAt);

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Topology;
@@ -8,8 +9,6 @@ namespace ClusterPortal.Server.Live.Failovers;
 /// <param name="Turn">How many earlier starts of this group were asked about with it.</param>
 internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Story)
 {
-    public bool IsFault => Downtime.IsFault(Story.Cause);
-
     /// <value>The fact that tells the same as the start; null: there is none.</value>
     public Fact? Fact { get; init; }
 
@@ -24,6 +23,8 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
 
     /// <value>The former owner had kept its services running.</value>
     public bool WasHeld { get; init; }
+
+    public EndedMove AsMove() => new(Started.Id, Story) { Turn = Turn, WasHeld = WasHeld };
 
     /// <summary>Oldest first. Clones do not move, and are left out.</summary>
     public static IEnumerable<Arrival> Of(

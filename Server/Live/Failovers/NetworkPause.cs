@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
 
 namespace ClusterPortal.Server.Live.Failovers;
 
@@ -13,7 +14,7 @@ internal sealed record NetworkPause(ClusterEvent Report)
     /// <summary>The pause in which a group left its owner, if any.</summary>
     public static NetworkPause? Of(Scene scene)
     {
-        if (scene.Departure is not { Stop: { } stop, Reboot: null } || Downtime.IsPlanned(scene.Trouble.Cause))
+        if (scene.Departure is not { Stop: { } stop, Reboot: null } || MoveCauses.IsPlanned(scene.Trouble.Cause))
             return null;
         if (scene.History.FirstOrDefault(e => e.Kind == EventKind.NetworkPaused && e.Order >= stop.Order) is not { } report)
             return null;

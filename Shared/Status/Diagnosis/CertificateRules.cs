@@ -7,48 +7,49 @@ using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
 /// <summary>
-/// The certificates that the checks of real servers, the conditions and the client checks are shown. One problem lasts from two weeks
+/// The certificates that the checks of real servers, the conditions and the client checks are shown. One problem lasts from shortly
 /// before a certificate's end until it is replaced, so that its alert does not read as resolved on the day when it expires.
 /// </summary>
 public static class CertificateRules
 {
-    public const int WarningDays = 14;
-
     /// <summary>The problem's reason while the certificate is still valid.</summary>
     public const string Ending = "certificate-ending";
 
     public static IEnumerable<Finding> Of(ClusterView view)
     {
-        var horizon = view.Status.At.AddDays(WarningDays);
-        List<Certificate> onHosts = [.. OfRealServers(view, horizon), .. OfConditions(view, horizon)];
+        List<Certificate> onHosts = [.. OfRealServers(view), .. OfConditions(view)];
 
         // A VIP shows the certificate of one of those hosts, which says better where to renew it.
-        var atVips = AtVips(view, horizon).Where(one => !onHosts.Exists(known => known.Ends == one.Ends));
-        return onHosts.Concat(atVips).Concat(OfStandbys(view, horizon)).GroupBy(one => (one.Host, one.Ends))
+        var atVips = AtVips(view).Where(one => !onHosts.Exists(known => known.Ends == one.Ends));
+        return onHosts.Concat(atVips).Concat(OfStandbys(view)).GroupBy(one => (one.Host, one.Ends))
             .Select(alike => FindingOf(view, [.. alike]));
     }
 
+    private static bool IsEnding(ClusterView view, DateTimeOffset? begins, DateTimeOffset? ends) =>
+        ends is { } end && new CertificateLife(begins, end).IsEnding(view.Status.At);
+
     /// <summary>A server that is down has a problem already.</summary>
-    private static IEnumerable<Certificate> OfRealServers(ClusterView view, DateTimeOffset horizon) =>
+    private static IEnumerable<Certificate> OfRealServers(ClusterView view) =>
         from report in view.Deciding
-        from check in report.Checks.Where(check => check.CertificateEnds < horizon && check.State == CheckState.Up)
+        from check in report.Checks
+        where check.State == CheckState.Up && IsEnding(view, check.CertificateBegins, check.CertificateEnds)
         select new Certificate(check.RealServer, check.CertificateEnds!.Value, report.Node, SubjectKind.RealServer, check.RealServer,
             $"The health check of {check.Service} sees it.", ProblemRemedies.RenewCertificate)
         { Service = check.Service };
 
-    private static IEnumerable<Certificate> OfConditions(ClusterView view, DateTimeOffset horizon) =>
+    private static IEnumerable<Certificate> OfConditions(ClusterView view) =>
         from report in view.Deciding
         from seen in report.Conditions
-        where seen.CertificateEnds < horizon
+        where IsEnding(view, seen.CertificateBegins, seen.CertificateEnds)
         let host = HostOf(view, report.Node, seen)
         select new Certificate(host, seen.CertificateEnds!.Value, report.Node, SubjectKind.Condition, $"{seen.Group}/{seen.Name}",
             $"The condition {seen.Name} of {seen.Group} sees it.", ProblemRemedies.RenewCertificateOn(host))
         { Item = host };
 
-    private static IEnumerable<Certificate> AtVips(ClusterView view, DateTimeOffset horizon) =>
+    private static IEnumerable<Certificate> AtVips(ClusterView view) =>
         from report in view.Observers
         from seen in report.Observations ?? []
-        where seen.CertificateEnds < horizon
+        where IsEnding(view, seen.CertificateBegins, seen.CertificateEnds)
         from vip in seen.Addresses.Take(1)
         let holders = Some(view.HoldersOf(vip).DefaultIfEmpty(vip))
         let subject = seen.Service ?? seen.Group
@@ -57,10 +58,10 @@ public static class CertificateRules
             seen.Service is null ? ProblemRemedies.RenewCertificateOn(holders) : ProblemRemedies.RenewCertificate)
         { Service = seen.Service };
 
-    private static IEnumerable<Certificate> OfStandbys(ClusterView view, DateTimeOffset horizon) =>
+    private static IEnumerable<Certificate> OfStandbys(ClusterView view) =>
         from owner in view.Deciding
         from test in owner.PortTests ?? []
-        where test.CertificateEnds < horizon && owner.Runs(test.Group)
+        where IsEnding(view, test.CertificateBegins, test.CertificateEnds) && owner.Runs(test.Group)
         select new Certificate(test.Node, test.CertificateEnds!.Value, test.Node, SubjectKind.Group, test.Group,
             $"The client check of {test.Group} sees it.", ProblemRemedies.RenewCertificateOn(test.Node))
         { Item = test.Node };

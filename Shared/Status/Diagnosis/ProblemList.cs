@@ -20,7 +20,8 @@ internal sealed class ProblemList
 
     public static IReadOnlyList<ClusterProblem> Of(ClusterView view)
     {
-        var entries = ServedRules.After(view, [.. Findings(view), .. PortalRules.TooOldAgents(view), .. PortalRules.Upkeep(view)])
+        List<Finding> ofPortal = [.. PortalRules.TooOldAgents(view), .. PortalRules.Upkeep(view), .. DeliveryRules.Of(view.Status)];
+        var entries = ServedRules.After(view, [.. Findings(view), .. ofPortal])
             .DistinctBy(finding => finding.Key, StringComparer.Ordinal).Select(f => new Entry(f)).ToList();
         var list = new ProblemList(entries);
         entries.ForEach(list.Link);

@@ -23,7 +23,7 @@ internal static class ServedRules
         var own = failing.Where(one => one.Service is null || !vips.Contains((one.Address, one.State)));
         List<Finding> causes = [.. known, .. SilentLinks(view), .. UnequalRoutes(view)];
         var unserved = own.GroupBy(one => (one.Group, one.Service, one.State)).Select(alike => Of(view, [.. alike], causes));
-        return [.. causes, .. unserved, .. LocalOnlyRules.Of(view)];
+        return [.. causes, .. unserved, .. FailingChecks.Of(view), .. LocalOnlyRules.Of(view)];
     }
 
     /// <summary>

@@ -34,7 +34,7 @@ internal static class VerdictRules
         ProblemCode.FewerDirectors, ProblemCode.LastCopy,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
         ProblemCode.NodeUnchecked, CertificateRules.Ending, ProblemCode.NotBalanced,
-        ProblemCode.CannotTakeOver, ProblemCode.FilesDiffer, ProblemCode.Observing, ServedRules.NoPing,
+        ProblemCode.CannotTakeOver, ProblemCode.FilesDiffer, ProblemCode.Observing, ServedRules.NoPing, NodeWarning.AlertUndelivered,
     ];
 
     public static Verdict Of(ClusterView view)
@@ -121,6 +121,7 @@ internal static class VerdictRules
 
     private static int Rank(ClusterView view, ClusterProblem problem) => Array.IndexOf(Precedence, problem switch
     {
+        { Code: NodeWarning.AlertUndelivered } => problem.Code,
         _ when problem.Data.ContainsKey("warning") => NodeFault,
         { Code: ProblemCode.PartlyServed } when problem.Data.GetValueOrDefault("reason") == ServedRules.NoPing => ServedRules.NoPing,
         { Code: ProblemCode.CertificateExpired } when problem.Data.ContainsKey("reason") => CertificateRules.Ending,
@@ -157,6 +158,7 @@ internal static class VerdictRules
                 Degraded(NodeFault, ("nodes", subject), ("fault", problem.Code), ("warning", data["warning"]), ("variant", problem.Code)),
             _ when data.TryGetValue("warning", out var warning) =>
                 Degraded(NodeFault, ("nodes", subject), ("fault", problem.Code), ("warning", warning)),
+            NodeWarning.AlertUndelivered => Degraded(problem.Code, ("what", problem.Item ?? "")),
             ProblemCode.RevisionUnknown => Degraded(problem.Code, nodes, ("what", data["revision"])),
             ProblemCode.ClusterSilent when status.Nodes.Any(n => n.Report is not null) => (VerdictWord.Blind, []),
             ProblemCode.ClusterSilent or ProblemCode.WaitingForAgents => (ProblemCode.WaitingForAgents,

@@ -42,6 +42,7 @@ internal static class WarningRules
         NodeWarning.RecordsUnconfirmed => (Sentence)($"A change of the voters waits for {NodeWarning.DetailOf(warning)}, because the "
             + $"other nodes may lack the latest attributes or DRBD records."),
         NodeWarning.CannotFork => $"{node} can start no process. Its services go on, but cannot be monitored, started or stopped.",
+        NodeWarning.AlertUndelivered => $"Alerts do not reach {NodeWarning.DetailOf(warning)}",
         _ => $"{node} warns: {warning}",
     };
 

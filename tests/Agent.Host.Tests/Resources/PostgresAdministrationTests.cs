@@ -44,15 +44,15 @@ public sealed class PostgresAdministrationTests
         Assert.Empty(FaultsIn(days: 0));
 
         var file = standby.Settings + "/both.pem";
-        Tool.Run("sh", "-c", "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -days 30 -keyout - 2>/dev/null "
+        Tool.Run("sh", "-c", "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -days 90 -keyout - 2>/dev/null "
             + $"| install -o nobody -m 600 /dev/stdin {file}");
         Set(standby, "ssl = on", "ssl_cert_file = 'both.pem'", "ssl_key_file = 'both.pem'", "default_transaction_read_only = on");
         PgCtl(standby, "restart");
 
-        Assert.Contains("would refuse all writes", Assert.Single(FaultsIn(days: 15)), StringComparison.Ordinal);
-        Assert.Contains("is valid only until", FaultsIn(days: 17)[1], StringComparison.Ordinal);
+        Assert.Contains("would refuse all writes", Assert.Single(FaultsIn(days: 75)), StringComparison.Ordinal);
+        Assert.Contains("is valid only until", FaultsIn(days: 77)[1], StringComparison.Ordinal);
         standby.Processes.End();
-        Assert.Empty(FaultsIn(days: 17));
+        Assert.Empty(FaultsIn(days: 77));
 
         List<string> FaultsIn(int days) =>
             [.. PostgresSetup.FaultsOf("db", standby, DateTimeOffset.UtcNow.AddDays(days)).Select(fault => fault.ToString())];

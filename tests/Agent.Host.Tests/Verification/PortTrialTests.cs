@@ -56,7 +56,7 @@ public sealed class PortTrialTests
     [Fact]
     public void A_pass_reports_the_certificate_that_the_standby_has_shown()
     {
-        var shown = Pass with { CertificateEnds = DateTimeOffset.UnixEpoch };
+        var shown = Pass with { Certificate = new(Begins: null, DateTimeOffset.UnixEpoch) };
 
         Assert.Equal(DateTimeOffset.UnixEpoch, After(Standby($"resources: [{Vip}], {Secure}"), shown, 0)?.CertificateEnds);
     }

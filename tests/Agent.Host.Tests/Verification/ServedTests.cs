@@ -32,7 +32,7 @@ public sealed class ServedTests
     }
 
     [RootFact]
-    public void A_move_to_a_node_whose_firewall_drops_the_port_is_critical_also_after_the_agents_restart()
+    public void A_move_to_a_node_whose_firewall_drops_the_port_is_critical_also_after_cleanup_and_the_agents_restart()
     {
         using var pair = Start(nodes: 2, moves: null);
         pair.Until(pair.IsCalm, "the pair does not serve");
@@ -43,6 +43,8 @@ public sealed class ServedTests
         pair.Order(first, "standby");
         WaitFor(pair, $"critical: 192.0.2.100 is not served. It no longer answers lb{first}");
 
+        foreach (var host in (int[])[first, second])
+            pair.Order(host, new Host.State.Control.ControlRequest("cleanup", Group: "proxy"));
         pair.Order(second, "restart");
         pair.WaitForStarts(second, 3);
         WaitFor(pair, "[not-served]");

@@ -70,7 +70,7 @@ public sealed class VipTestsTests : IVipClient
         Assert.Equal([ObservationState.Failed], Rounds(7, answered: false).Distinct());
         Assert.Equal((true, "a"), (Echo.Worked, Echo.Owner));
 
-        _tests.Vips[0].Dismiss(_now);
+        _tests.Vips[0].Dismiss();
         Assert.Equal([ObservationState.Unable], Rounds(60, answered: false).Distinct());
         Rounds(3, answered: true);
         Assert.Equal(ObservationState.Failed, Rounds(10, answered: false)[^1]);

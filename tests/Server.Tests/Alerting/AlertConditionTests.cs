@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

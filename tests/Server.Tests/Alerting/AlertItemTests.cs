@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

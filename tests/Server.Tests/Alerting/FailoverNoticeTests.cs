@@ -2,6 +2,7 @@ using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Tests.Failovers;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -107,6 +108,7 @@ public sealed class FailoverNoticeTests
         var status = Pictures.Healthy(topology, "lb2") with { Alerts = alerts, Operations = _operations };
         var history = ClusterHistory.Empty(topology).With(_events, held: 1_000);
         var arrivals = history.Arrivals(_events.Where(e => e.Kind == EventKind.GroupStarted));
-        return new FailoverNotices(new PlainWording()).Of(arrivals, status, new Silencing(ClusterView.Of(status), Pictures.Now));
+        return new FailoverNotices(new PlainWording()).Of(arrivals.Select(arrival => arrival.AsMove()),
+            status, new Silencing(ClusterView.Of(status), Pictures.Now));
     }
 }

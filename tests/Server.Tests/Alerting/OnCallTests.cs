@@ -67,14 +67,14 @@ public sealed class OnCallTests(HastyPortal hasty) : IClassFixture<HastyPortal>,
         Assert.EndsWith("Every recipient accepted the test message.", (await _user.OkAsync("alerts", "test")).TrimEnd());
 
         receiver.Answer = (503, "");
-        Assert.Matches(@"has NOT reached .*HTTP 503.*\s*$", await _user.OkAsync("alerts", "test"));
+        Assert.Matches("has NOT reached .*HTTP 503", (await _user.RunAsync(1, ["alerts", "test"])).Errors);
     }
 
     [Fact]
     public async Task A_test_alert_without_a_recipient_says_so()
     {
         await CreateAsync(Roles.Operator);
-        Assert.Contains("the cluster has no recipient", await _user.OkAsync("alerts", "test"));
+        await _user.FailsAsync(1, "the cluster has no recipient", "alerts", "test");
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json.Serialization;
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -174,6 +175,8 @@ public sealed class ReportedFaultTests
         ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted", "CopyReport: Replicating NeededStandbys"]),
         ("The node has lost its lease, which is the fault. PauseTests shows how a hold is told.", ["GroupReport: HoldRemainingMs"]),
         ("The node is lost, which is the fault. It only tells how long a confirmation would wait.", ["PeerReport: ConfirmationWaitMs"]),
+        ("It only tells how early the certificate's end is a warning. CertificateWarningTests shows that.",
+            ["CheckReport: CertificateBegins", "ConditionReport: CertificateBegins", "VipObservation: CertificateBegins"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),
         ("It concerns a failure that has not happened. Failover readiness lists it.", ["PlacementReport: Risk"]),
         ("It counts only while other software runs the cluster. WatchedClusterTests shows that.", ["CutOverReport: Watch"]),

@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
@@ -14,6 +15,7 @@ public sealed class WatchedClusterTests
 {
     private const string Vip = "192.0.2.100";
 
+    private static readonly string Script = "haproxy";
     private static readonly ClusterTopology Pair = Samples.Topology("web") with { Nodes = [.. Samples.Topology("web").Nodes.Take(2)] };
     private static readonly VirtualService Http = Pair.VirtualServices[0];
     private static readonly ClusterStatus Calm = Watched("lb1");
@@ -168,6 +170,43 @@ public sealed class WatchedClusterTests
         var joined = Watched("lb2").With("lb1", _ => Pictures.Report(Pair, "lb1", owner: "lb1").Serving());
         Assert.Equal(["lb1"], ClusterView.Of(joined).Group("vip")!.Owners);
     }
+
+    [Fact]
+    public void A_failover_is_told_once_with_the_fault_that_the_former_master_shows_later_and_so_is_the_failback()
+    {
+        var portal = new Availability.PlayedCluster();
+        portal.Play(Calm, looks: 5);
+        portal.Play(Watched("lb2"), looks: 3);
+        portal.Play(WithFailedScript(Watched("lb2"), "lb1"), looks: 30);
+        portal.Play(Calm, looks: 20);
+
+        var moves = portal.History.Facts.Events.SelectMany(fact => portal.History.Watched.EndedBy(new HashSet<long> { fact.Id }));
+        var notices = new FailoverNotices(new PlainWording()).Of(moves, Calm, new Silencing(ClusterView.Of(Calm), Pictures.Now));
+
+        Assert.Equal([("lb2", "warning", "On lb1, keepalived's script haproxy fails."), ("lb1", "info", "failback")],
+            notices.Select(notice => (notice.To, notice.Severity, notice.Cause)));
+        Assert.Contains(portal.Incidents(), one => one.Cause.Message.StartsWith("On lb1, keepalived's", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_script_that_fails_on_both_nodes_is_an_outage_unless_the_service_answers_at_the_VIP()
+    {
+        var tracked = Pair.Groups[0] with { Conditions = [new ScriptCondition { Name = Script, Command = ["/bin/true"], Weight = 20 }] };
+        var one = WithFailedScript(Calm with { Topology = Pair with { Groups = [tracked, .. Pair.Groups.Skip(1)] } }, "lb1");
+        var both = WithFailedScript(one, "lb2");
+
+        Assert.DoesNotContain("not-served vip", Faults(one), StringComparer.Ordinal);
+        Assert.Equal("bad", ClusterView.Of(Answering(ClientTest.Echo)).Verdict.Grade);
+        Assert.All(ClusterView.Of(Answering(ClientTest.Echo)).Clients, outcome => Assert.Equal(ServedState.NotServed, outcome.State));
+        Assert.Contains("not-served vip", Faults(Answering(ClientTest.Echo)), StringComparer.Ordinal);
+        Assert.Equal("warn", ClusterView.Of(Answering(ClientTest.Check)).Verdict.Grade);
+
+        ClusterStatus Answering(ClientTest test) =>
+            both.With("lb2", report => report with { Observations = [new("vip", test, ObservationState.Answered) { Addresses = [Vip] }] });
+    }
+
+    private static ClusterStatus WithFailedScript(ClusterStatus status, string node) =>
+        Told(status, node, watch => watch with { Fault = Sentence.Text($"keepalived's script {Script} fails") });
 
     private static ClusterStatus Watched(params string[] masters) => Pair.Nodes.Select(node => node.Name).Aggregate(
         Pictures.Healthy(Pair, "lb1"), (status, node) => status.With(node, report => Observer(report, masters.Contains(node))));

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Time.Testing;
 

@@ -2,6 +2,7 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Tests.Failovers;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Status;

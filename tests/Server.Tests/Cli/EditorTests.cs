@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

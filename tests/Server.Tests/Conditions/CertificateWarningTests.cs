@@ -65,6 +65,20 @@ public sealed class CertificateWarningTests
         Assert.Equal(problems, ClusterView.Of(status).Problems.Count(problem => problem.Key == "certificate-expired:192.0.2.21:80"));
     }
 
+    [Theory]
+    [InlineData(160, 159, false)]
+    [InlineData(160, 33, false)]
+    [InlineData(160, 31, true)]
+    [InlineData(12, 4, false)]
+    [InlineData(12, -1, true)]
+    public void A_short_lived_certificate_warns_only_in_the_last_fifth_of_its_life(int lifeHours, int hoursLeft, bool warns)
+    {
+        var ends = Pictures.Now.AddHours(hoursLeft);
+        var shown = Passing with { CertificateBegins = ends.AddHours(-lifeHours), CertificateEnds = ends };
+
+        Assert.Equal(warns, Hosts(Status(Checking(Url)).With("lb1", report => report with { Conditions = [shown] })).Any());
+    }
+
     private static ClusterStatus Showing(ClusterStatus status, string node, int days) =>
         status.With(node, report => report with { Conditions = [Passing with { CertificateEnds = Pictures.Now.AddDays(days) }] });
 

@@ -6,6 +6,7 @@ using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Server.Tests.WhatIf;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 

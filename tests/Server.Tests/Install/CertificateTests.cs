@@ -79,7 +79,7 @@ public sealed class CertificateTests(SecurePortal portal) : IClassFixture<Secure
     [InlineData(90, 13, true)]
     [InlineData(6, 2, false)]
     [InlineData(6, 1, true)]
-    public void The_end_of_a_certificate_is_near_two_weeks_before_or_in_the_last_quarter(int lifeDays, int daysLeft, bool isNear)
+    public void The_end_of_a_certificate_is_near_two_weeks_before_or_in_the_last_fifth(int lifeDays, int daysLeft, bool isNear)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var end = DateTimeOffset.UtcNow.AddDays(daysLeft);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Alerting;
 using Microsoft.Extensions.Configuration;
 
 namespace ClusterPortal.Server.Tests.Mail;

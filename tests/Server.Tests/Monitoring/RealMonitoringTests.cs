@@ -100,6 +100,23 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
         await EveryRuleEvaluatesAsync();
     }
 
+    [RootFact]
+    [Trait("Suite", "soak")]
+    public async Task Real_scrapes_fire_no_rule_while_the_cluster_is_healthy_and_one_for_each_problem()
+    {
+        var vip = _cluster.Topology.Groups[0];
+        _cluster.Topology = _cluster.Topology with { Groups = [vip with { Resources = [vip.Resources[0]] }], VirtualServices = [] };
+        await _cluster.StartAsync();
+        _client.DefaultRequestHeaders.Authorization = new("Bearer", (await File.ReadAllTextAsync(_cluster.TokenFile)).Trim());
+        var healthy = await ScrapeAsync(0, ["clusterportal_healthy{cluster=\"real\"} 1"]);
+        await Promtool.AssertFiringAsync([healthy, await ScrapeAsync(1, []), await ScrapeAsync(2, []), await ScrapeAsync(3, [])]);
+
+        _cluster.KillAgent(3);
+        var lost = await ScrapeAsync(0, ["clusterportal_problems{cluster=\"real\",code=\"node-lost\",severity=\"warning\"} 1"]);
+        await Promtool.AssertFiringAsync([lost, await ScrapeAsync(1, []), await ScrapeAsync(2, [])],
+            "{alertname=\"ClusterPortalProblem\", cluster=\"real\", code=\"node-lost\"}");
+    }
+
     /// <summary>A rule whose evaluation fails neither raises nor ends its alerts.</summary>
     private async Task EveryRuleEvaluatesAsync()
     {

@@ -29,6 +29,23 @@ tests:
         exp_samples:
           - { labels: '{alertname="ClusterPortalProblem", cluster="web", code="no-standby"}', value: 1 }
 
+  - name: with a portal, each problem fires one rule, and a risk that the user has accepted none
+    interval: 1m
+    input_series:
+      - { series: 'clusterportal_build_info{instance="p1"}', values: 1x30 }
+      - { series: 'clusterportal_verdict{cluster="web", grade="warn", verdict="degraded"}', values: 1x30 }
+      - { series: 'clusterportal_problems{cluster="web", code="condition-failed", severity="warning"}', values: 1x30 }
+      - { series: 'clusterportal_problems{cluster="web", code="server-down", severity="warning"}', values: 1x30 }
+      - { series: 'clusterportal_real_server_up{cluster="web", node="a", service="http", server="r1"}', values: 0x30 }
+      - { series: 'clusterportal_node_warning{cluster="web", node="a", code="no-netdev-gate"}', values: 1x30 }
+      - { series: 'clusterportal_failover_risks{cluster="web"}', values: 1x30 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="ClusterPortalProblem", cluster="web", code="condition-failed"}', value: 1 }
+          - { labels: '{alertname="ClusterPortalProblem", cluster="web", code="server-down"}', value: 1 }
+
   - name: troubles of the portal
     interval: 1m
     input_series:
@@ -45,7 +62,6 @@ tests:
         exp_samples:
           - { labels: '{alertname="ClusterPortalDatabaseDown", instance="p1"}', value: 1 }
           - { labels: '{alertname="ClusterPortalSeriesOmitted", instance="p1"}', value: 1 }
-          - { labels: '{alertname="ClusterPortalAlertsUndelivered", cluster="web"}', value: 1 }
           - { labels: '{alertname="ClusterPortalSignInFailures"}', value: 1 }
 
   - name: a cluster is silent only if no replica and no agent speaks for it
@@ -207,7 +223,6 @@ tests:
       - expr: *firing
         eval_time: 21m
         exp_samples:
-          - { labels: '{alertname="ClusterPortalRevisionBehind", cluster="web"}', value: 1 }
 
   - name: lost redundancy
     interval: 1m
@@ -225,7 +240,6 @@ tests:
       - expr: *firing
         eval_time: 16m
         exp_samples:
-          - { labels: '{alertname="ClusterPortalFailoverAtRisk", cluster="web"}', value: 1 }
           - { labels: '{alertname="ClusterPortalPathDown", cluster="web", path="serial"}', value: 1 }
           - { labels: '{alertname="ClusterPortalPathLossy", cluster="web", path="lan"}', value: 1 }
           - { labels: '{alertname="ClusterPortalFenceDeviceDown", cluster="web", node="a", device="ipmi"}', value: 1 }

@@ -183,6 +183,7 @@ internal static class RemedyCases
             [NodeWarning.CopyBehind, NodeWarning.CopyNeedsRebuild, NodeWarning.NoCurrentCopy, NodeWarning.CannotCommit]),
         ("a database's own settings", [NotSynchronous, LastCopy]),
         ("the portal's tokens, certificate and PostgreSQL", [PortalUpkeep]),
+        ("the recipients of alerts", [NodeWarning.AlertUndelivered]),
         ("the releases of its agents", [AgentTooOld]),
         ("a cloud", [NotAttached, AttachUnknown, ProbePortClosed]),
         ("the host code that reads DRBD and warns of it",

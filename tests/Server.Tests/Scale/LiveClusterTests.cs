@@ -2,6 +2,7 @@ using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Time.Testing;
 
@@ -28,7 +29,7 @@ public sealed class LiveClusterTests : IDisposable
     [Fact]
     public void Counters_that_nobody_watches_cause_no_snapshot_and_no_verdict_and_are_there_on_request()
     {
-        var alerts = new AlertTimers(silenceSeconds: 45, holdSeconds: 15);
+        var alerts = new TimedAlerts(silenceSeconds: 45, holdSeconds: 15);
         var (verdict, version) = (_live.Overview[0].Verdict, _cluster.Snapshots.Now.Version);
         for (var sequence = 2; sequence <= 20; sequence++)
         {

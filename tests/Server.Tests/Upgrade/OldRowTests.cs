@@ -4,6 +4,7 @@ using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Data.Migrations;
 using ClusterPortal.Server.Tests.Alerting;
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.EntityFrameworkCore.Migrations.Operations;
 using Microsoft.Extensions.DependencyInjection;

@@ -60,12 +60,11 @@ internal static class TopologyInput
         if (stored is not null && stored.Name != draft.Name)
             throw new AgentException($"The topology is named {draft.Name}, but this cluster is {stored.Name}.", ExitCodes.ConfigErrors);
         var (meant, missing) = StoredValues.Restore(draft, stored);
-        var problems = missing.Count > 0 ? missing : TopologyRules.CheckChange(meant, stored);
+        IReadOnlyList<ValidationProblem> problems =
+            missing.Count > 0 ? missing : [.. TopologyRules.CheckChange(meant, stored), .. UnservedRecipients.Of(meant, stored)];
         if (TopologyRules.Forbid(problems))
             throw Invalid("The topology", problems.Where(problem => problem.Severity == "error"), file);
-        const string unsent = "Only a portal sends mail and webhooks. Until one adopts this cluster, use alerts.command.";
-        var hasRecipients = meant.Alerts.Mail.Count + meant.Alerts.Webhooks.Count > 0;
-        return (meant, hasRecipients ? [.. problems, new("/alerts", "needs-portal", unsent, "warning")] : problems);
+        return (meant, problems);
     }
 
     private static string Line(ValidationProblem problem, TopologyFile? file) => string.Concat(

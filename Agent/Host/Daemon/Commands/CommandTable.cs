@@ -1,5 +1,5 @@
+using ClusterPortal.Agent.Host.Daemon.Alerting;
 using ClusterPortal.Agent.Host.Daemon.Changes;
-using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Inspection.Readiness;
@@ -18,7 +18,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
     Replacement replacement, DraftChecker drafts, CoordinatedCopies copies, Func<IReadOnlyList<SupportFile>> supportFiles,
-    Func<Redactor> secrets, AlertHook alerts, RecoverySteps recovery,
+    Func<Redactor> secrets, AlertDuty alerts, RecoverySteps recovery,
     UnservedGroups unserved, MemberCommands members, ConnectionLister connections, RolloutDriver rollouts, ActionDriver actions,
     PeerClocks clocks)
     : ICommandExecutor
@@ -34,7 +34,9 @@ internal sealed class CommandTable(
         new("snapshot", Socket: call =>
             call.Request.AskPeers ? control.StatusSnapshot(call.PortalState) : cluster.Snapshot(skipped: call.Request.Peers)),
         new(UnservedGroups.Verb, Member: unserved.Answer),
-        new(AlertHook.Verb, Member: _ => alerts.Answer()),
+        new(AlertDuty.RecordVerb, Member: alerts.Record),
+        new(AlertDuty.TestVerb, Member: alerts.QueueTest),
+        new(AlertCourier.Verb, Member: alerts.Courier.Answer),
         new(EventKind.OperatorAction, Socket: call => control.RecordReason(call.Request)),
         new("ipvs-list", Socket: _ => control.ListTable()),
         new("standby", Portal: AtOnce(_ => here.SetStandby(standby: true, "portal")), Socket: _ => control.SetStandby(standby: true),

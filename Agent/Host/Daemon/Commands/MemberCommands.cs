@@ -71,11 +71,8 @@ internal sealed class MemberCommands(
     /// <summary>Passes a command from the control socket to the members that the request names, which may include this one.</summary>
     public ControlResponse Ask(ControlRequest request, Func<AgentCommand, RelayAnswer> here)
     {
-        var (command, self) = (JsonSerializer.Deserialize(request.Command ?? "", RelayJson.Default.AgentCommand)!, memory.Identity.Node);
-        var own = request.Peers.Contains(self, StringComparer.Ordinal) ? Task.Run(() => here(command)) : null;
-        var answers = relay.Ask(request.Peers.Where(node => node != self), command);
-        if (own is not null)
-            answers[self] = own.GetAwaiter().GetResult();
+        var command = JsonSerializer.Deserialize(request.Command ?? "", RelayJson.Default.AgentCommand)!;
+        var answers = Members.Through(relay, memory.Identity.Node, here).Answers(request.Peers, command);
         return new ControlResponse(true, NestedJson.Text(answers, RelayJson.Default.DictionaryStringRelayAnswer));
     }
 
@@ -92,7 +89,7 @@ internal sealed class MemberCommands(
     /// <summary>A disk that hangs or fails must not hold up the operator's command, so the answer may have no events.</summary>
     private RelayAnswer Read(Func<IEnumerable<NodeEvent>, IEnumerable<NodeEvent>> select)
     {
-        if (_reading is { IsCompleted: false })
+        if (_reading is { } earlier && Task.WaitAny([earlier], LongestRead) < 0)
             return new(new(Ok: false));
         var reading = _reading = Task.Run(() => select(EventSpool.Latest(state.EventsFolder)).Select(memory.Redactor.Clean).ToList());
         Task.WaitAny([reading], LongestRead);

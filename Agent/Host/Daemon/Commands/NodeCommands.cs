@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Health;
 using ClusterPortal.Agent.Host.Health.Checks;
@@ -9,6 +10,7 @@ using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Daemon.Commands;
@@ -16,7 +18,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 /// <summary>Checks an operator's command, from the portal or the command line, and passes it to the part that carries it out.</summary>
 internal sealed class NodeCommands(
     AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, FlapWatch flaps, HealthPart health,
-    VipDelivery delivery, DaemonParts host)
+    VipDelivery delivery, MonitoredView cluster, DaemonParts host)
 {
     private volatile Drill _drill = Drill.None;
 
@@ -41,6 +43,7 @@ internal sealed class NodeCommands(
         flaps.Forget(command.Group ?? "");
         delivery.Forget(command.Group ?? "");
         health.Forget(command.Group ?? "");
+        _ = Threads.Call("cleanup", () => DismissTests(command.Group ?? "")); // it asks the members, which may be asking this node
         return Act(command, new CleanupRequested(command.Group ?? ""));
     }
 
@@ -82,6 +85,13 @@ internal sealed class NodeCommands(
     }
 
     public void GiveUp(IReadOnlyList<string> lost) => loop.Current?.Post(new VotersLost(lost));
+
+    /// <summary>An operator may say that a firewall stops only the tests. That may be wrong, so only an answer ends an outage.</summary>
+    private void DismissTests(string group)
+    {
+        if (cluster.Read()?.Served.All.Any(one => one.Group == group && one.State == ServedState.NotServed) == false)
+            health.DismissTests(group);
+    }
 
     private IPAddress? AnsweredVip(string target)
     {

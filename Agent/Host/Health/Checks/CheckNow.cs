@@ -43,7 +43,7 @@ public static class CheckNow
         Sentence result = outcome.Ok
             ? (Sentence)$"{server} is up after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}"
             : $"{server} is down after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}";
-        if (outcome.CertificateEnds is { } ends)
+        if (outcome.Certificate?.Ends is { } ends)
             result = $"{result}; its certificate expires on {ends:yyyy-MM-dd}";
         return outcome.Said.Length > 0 ? (Sentence)$"{result}; response: {outcome.Said}" : result;
     }

@@ -45,7 +45,7 @@ public static class CheckRunner
             (ok, detail) = (false, cause is SocketException socket ? SocketTrouble.Words(socket.NativeErrorCode) : Detail(cause));
             counts = cause is SocketException refused ? !SocketTrouble.IsOurs(refused.NativeErrorCode) : cause is not UnaskedException;
         }
-        return new CheckOutcome(ok, detail, time.GetElapsedTime(began), attempt.Heard, attempt.CertificateEnds,
+        return new CheckOutcome(ok, detail, time.GetElapsedTime(began), attempt.Heard, attempt.Certificate,
             counts)
         {
             Weight = attempt.Weight,

@@ -2,7 +2,6 @@ using System.Globalization;
 using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Checks;
@@ -12,9 +11,6 @@ namespace ClusterPortal.Agent.Host.Health.Checks;
 /// <param name="around">What all watches share.</param>
 internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around) : IAsyncDisposable
 {
-    /// <summary>From so many days on the end of a certificate is announced, once a day.</summary>
-    private const int CertificateDays = CertificateRules.WarningDays;
-
     private readonly Lock _lock = new();
     private CheckCounter _counter;
     private FailureRun _failures;
@@ -22,7 +18,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     private CheckOutcome _last;
     private DateTimeOffset? _since;
     private DateTimeOffset? _at;
-    private int _certificateDays = CertificateDays + 1;
+    private int? _certificateDays;
     private long _newestBegan = long.MinValue;
     private long? _passedAt;
     private long? _answersSince;
@@ -111,7 +107,8 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
                     FailuresInARow = _counter.FailuresInARow,
                     Detail = Sentence.TextOrNull(_last.Detail) ?? "",
                     Said = _last.Ok || _last.Said is null or "" ? null : _last.Said,
-                    CertificateEnds = _last.CertificateEnds,
+                    CertificateBegins = _last.Certificate?.Begins,
+                    CertificateEnds = _last.Certificate?.Ends,
                 };
                 return _withheld is { } reason && _counter.IsUp is true ? reason.ApplyTo(report, _withheldSince) : report;
             }
@@ -281,7 +278,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
                 Said = outcome.Ok ? "" : outcome.Said,
             };
         }
-        SayCertificate(outcome.CertificateEnds, now);
+        SayCertificate(outcome.Certificate, now);
         if (after.IsUp == before.IsUp && !reweighted && _isGone == wasGone)
             return;
         if (after.IsUp is false && before.IsUp is not false)
@@ -307,14 +304,15 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     private void Tell(string kind, EventSeverity severity, Sentence detail) =>
         around.Events.Emit(kind, severity, ("service", target.Service), ("server", target.Name), ("detail", Sentence.Text(detail)));
 
-    private void SayCertificate(DateTimeOffset? ends, DateTimeOffset now)
+    /// <summary>Once a day, while its end is near.</summary>
+    private void SayCertificate(CertificateLife? certificate, DateTimeOffset now)
     {
-        if (ends is not { } end)
+        if (certificate is not { Ends: var end } life)
             return;
         var days = (int)Math.Floor((end - now).TotalDays);
-        if (days < _certificateDays)
+        if (life.IsEnding(now) && (_certificateDays is null || days < _certificateDays))
             around.Events.Emit(EventKind.CertificateEnding, EventSeverity.Warning, ("service", target.Service), ("server", target.Name), ("days", days.ToString(CultureInfo.InvariantCulture)), ("ends", end.ToString("u", CultureInfo.InvariantCulture)));
-        _certificateDays = Math.Min(CertificateDays + 1, days);
+        _certificateDays = life.IsEnding(now) ? days : null;
     }
 }
 

@@ -29,7 +29,8 @@ public static class ConditionEffect
             RulesOut = rulesOut,
             Weight = (int)Math.Clamp(weight, -Eligibility.MostWeight, Eligibility.MostWeight),
             Detail = Sentence.TextOrNull(verdict?.Detail) ?? "",
-            CertificateEnds = verdict?.CertificateEnds,
+            CertificateBegins = verdict?.Certificate?.Begins,
+            CertificateEnds = verdict?.Certificate?.Ends,
         };
     }
 

@@ -48,7 +48,7 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
             var outcome = CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, cancellation).GetAwaiter().GetResult();
             return new Reading(outcome.Ok, outcome.Detail)
             {
-                CertificateEnds = outcome.CertificateEnds,
+                Certificate = outcome.Certificate,
                 IsUnasked = !outcome.Counts,
                 IsUnanswered = outcome is { Ok: false, Failure: TestFailure.NoAnswer or TestFailure.Unreachable },
             };

@@ -10,7 +10,7 @@ public sealed record Reading(bool Passes, Sentence Detail, long? Value = null)
     public bool IsUnanswered { get; init; }
 
     /// <value>Null: no server has shown a certificate.</value>
-    public DateTimeOffset? CertificateEnds { get; init; }
+    public CertificateLife? Certificate { get; init; }
 
     /// <value>This machine could not run the check, which says nothing about its subject.</value>
     public bool IsUnasked { get; init; }

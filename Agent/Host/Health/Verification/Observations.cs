@@ -68,7 +68,8 @@ internal sealed class Observations(TimeProvider time)
             Owner = state == ObservationState.Failed ? vip.Owner : null,
             Worked = check?.Doubt is not null || (record.Worked && !(record == vip.Echo && vip.IsPingUnproven)),
             LinkSilent = isSilent,
-            CertificateEnds = record.Last?.CertificateEnds,
+            CertificateBegins = record.Last?.Certificate?.Begins,
+            CertificateEnds = record.Last?.Certificate?.Ends,
 
             // Many firewalls limit the rate of ping. A bad cable loses ARP too.
             Lossy = record == vip.Echo && vip.Neighbour.State is not null

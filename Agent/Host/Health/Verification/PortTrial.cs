@@ -76,7 +76,8 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
 
         // A port that opens on all nodes at once may be seen open on the owner first, which must not put the blame on the standby.
         if (Passes)
-            return _hasJustRecovered && !isOfStandby ? null : test with { CertificateEnds = _last.CertificateEnds };
+            return _hasJustRecovered && !isOfStandby ? null
+                : test with { CertificateBegins = _last.Certificate?.Begins, CertificateEnds = _last.Certificate?.Ends };
         var hasLasted = Fails && _testedAt - _failsSince >= Interval + Margin;
         if (!isOfStandby || !hasLasted || (MayOpenLater && !wasOpen))
             return null;

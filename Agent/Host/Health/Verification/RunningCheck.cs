@@ -142,7 +142,7 @@ internal sealed class RunningCheck
         }
 
         var result = outcome.Ok ? new TestResult(null, Shows: Shown(outcome)) : Miss(outcome);
-        Record.Note(began, now, result with { CertificateEnds = outcome.CertificateEnds }, grace);
+        Record.Note(began, now, result with { Certificate = outcome.Certificate }, grace);
         if (outcome.Ok && _hasWarned && Wakes is { Record.IsMissing: true })
             Wakes.Record.Wake(now);
         if (outcome.Ok)

@@ -167,5 +167,5 @@ internal readonly record struct TestResult(TestFailure? Failure, Sentence? Detai
     public bool IsRejected { get; init; }
 
     /// <value>Null: no server has shown a certificate.</value>
-    public DateTimeOffset? CertificateEnds { get; init; }
+    public CertificateLife? Certificate { get; init; }
 }

@@ -91,12 +91,17 @@ internal sealed class TestedVip(string text)
             record.Suspend(ObservationState.Pending);
     }
 
-    /// <summary>An operator has repaired the fault, or says that the firewall is meant to stop these tests.</summary>
-    public void Dismiss(Instant now)
+    /// <summary>An operator has repaired a fault.</summary>
+    public void Repeat(Instant now)
+    {
+        Checks.ForEach(check => check.EndRest());
+        Wake(now);
+    }
+
+    /// <summary>An operator says that the firewall is meant to stop these tests.</summary>
+    public void Dismiss()
     {
         foreach (var record in Records.Where(one => one.MayBeBlocked && Owner is not null))
             record.Dismiss();
-        Checks.ForEach(check => check.EndRest());
-        Wake(now);
     }
 }

@@ -67,12 +67,19 @@ internal sealed partial class VipVerifier : IDisposable
         ? report with { Observations = _reports, Traffic = Clients?.Traffic is [_, ..] seen ? seen : null, Routes = Clients?.Routes }
         : report with { Observations = [] };
 
-    /// <summary>An operator's cleanup of a group.</summary>
+    /// <summary>An operator may have repaired the group, so its tests run again at once.</summary>
+    public void Repeat(string group) => _worker.Post(() =>
+    {
+        foreach (var vip in _tests.Vips.Where(vip => vip.Group == group))
+            vip.Repeat(LeaseClock.Now);
+    });
+
+    /// <summary>The group's tests that a firewall may stop count for nothing until they are answered again.</summary>
     public void Dismiss(string group) => _worker.Post(() =>
     {
         foreach (var vip in _tests.Vips.Where(vip => vip.Group == group))
         {
-            vip.Dismiss(LeaseClock.Now);
+            vip.Dismiss();
             Clients?.Forget(vip);
         }
 

@@ -4,7 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Inspection.Readiness;
@@ -34,23 +33,23 @@ internal static class PostgresSetup
     {
         if (Ask(server, ReadOnlyQuery) == "t")
             yield return $"{clone} would refuse all writes as primary, because default_transaction_read_only is on.";
-        if (EndOf(Ask(server, CertificateQuery)) is not { } end || end > now.AddDays(CertificateRules.WarningDays))
+        if (LifeOf(Ask(server, CertificateQuery)) is not { } life || !life.IsEnding(now))
             yield break;
-        var date = end.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+        var date = life.Ends.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         yield return $"The certificate of {clone} is valid only until {date}. Renew its ssl_cert_file, and reload the server.";
     }
 
     private static string Ask(PostgresServer server, string query) =>
         server.RunQuery(server.Port, query, PostgresServer.QueryTimeout).Output.Trim();
 
-    private static DateTimeOffset? EndOf(string pem)
+    private static CertificateLife? LifeOf(string pem)
     {
         if (pem is "")
             return null;
         try
         {
             using var certificate = X509Certificate2.CreateFromPem(pem);
-            return new DateTimeOffset(certificate.NotAfter);
+            return CertificateLife.Of(certificate);
         }
         catch (CryptographicException)
         {

@@ -33,6 +33,17 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
         return JsonSerializer.Deserialize(answer.Text!, RelayJson.Default.DictionaryStringRelayAnswer)!;
     });
 
+    /// <summary>For the daemon itself.</summary>
+    /// <param name="here">Answers what this node is asked.</param>
+    public static Members Through(RelayClient relay, string self, Func<AgentCommand, RelayAnswer> here) => new((nodes, command) =>
+    {
+        var own = nodes.Contains(self, StringComparer.Ordinal) ? Task.Run(() => here(command)) : null;
+        var answers = relay.Ask(nodes.Where(node => node != self), command);
+        if (own is not null)
+            answers[self] = own.GetAwaiter().GetResult();
+        return answers;
+    });
+
     /// <summary>Those that answer, by name.</summary>
     /// <param name="known">A member that holds this revision does not send its document.</param>
     /// <param name="withTables">The reports are whole, also the very large ones.</param>
@@ -82,6 +93,9 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
     /// <summary>By node. One that does not answer in time is missing.</summary>
     public Dictionary<string, CommandResult> Ask(IReadOnlyList<string> nodes, AgentCommand command) =>
         ask(nodes, command).ToDictionary(answer => answer.Key, answer => answer.Value.Result, StringComparer.Ordinal);
+
+    /// <summary>By node. One that does not answer in time is missing.</summary>
+    public Dictionary<string, RelayAnswer> Answers(IReadOnlyList<string> nodes, AgentCommand command) => ask(nodes, command);
 
     public DraftAnswer? Check(string node, DraftCheck draft) => Ask(node, new(Guid.Empty, DraftCheck.Verb) { Draft = draft })?.Draft;
 

@@ -28,8 +28,11 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
     /// <value>For the verb <c>observations</c>: the groups of which this member reaches a real server.</value>
     public IReadOnlyList<string>? ReachesServers { get; init; }
 
-    /// <value>For the verb <c>alert-record</c>.</value>
+    /// <value>For the verbs <c>alert-record</c> and <c>test-alert</c>.</value>
     public AlertRecord? AlertRecord { get; init; }
+
+    /// <value>For the verb <c>send-alert</c>.</value>
+    public AlertAttempt? AlertAttempt { get; init; }
 
     /// <value>For the verb <c>clock</c>.</value>
     public string? Clock { get; init; }

@@ -1,5 +1,7 @@
 # Prometheus alert rules for ClusterPortal. A node's series can come from several portal replicas and from its agent,
 # so the rules aggregate over their sources. Job names must begin with "clusterportal".
+# ClusterPortalProblem fires once for each problem of the status. The rules that end with "unless … clusterportal_verdict" stand in for
+# it while nobody judges the cluster, as when its portal is down.
 groups:
   - name: clusterportal-portal
     rules:
@@ -28,14 +30,6 @@ groups:
           summary: "Portal {{ $labels.instance }} cannot reach its database"
           description: Changes are refused and the portal sends no alerts. Clusters keep running.
 
-      - alert: ClusterPortalAlertsUndelivered
-        expr: max by (cluster) (clusterportal_alerts_undelivered) > 0
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "Alerts of {{ $labels.cluster }} do not reach a recipient"
-          description: Run "clusterportal alerts" to see the error. Fix it and send a test alert.
-
       - alert: ClusterPortalSignInFailures
         expr: sum(increase(clusterportal_sign_in_failures_total[10m])) > 50
         labels: { severity: warning }
@@ -63,18 +57,19 @@ groups:
           summary: "No node of {{ $labels.cluster }} is heard"
           description: The nodes are down, or cut off from both the portal and Prometheus. Check whether the VIPs answer.
 
-      # Agents export these series only while no portal sends its own alerts. The alert keeps the problem's severity.
+      # A portal exports these series, and so does an agent that has none. The alert keeps the problem's severity.
       - alert: ClusterPortalProblem
-        expr: group by (cluster, code, severity) (clusterportal_problems{node!="", severity!="info"})
+        expr: group by (cluster, code, severity) (clusterportal_problems{severity!="info", code!~"cluster-silent|waiting-for-agents"})
         for: 1m
         annotations:
           summary: "{{ $labels.cluster }} has the problem {{ $labels.code }}"
-          description: Run "clusterportal-agent status" on a node to see its cause and remedy.
+          description: Run "clusterportal status" to see its cause and remedy.
 
       - alert: ClusterPortalNoQuorum
         expr: |
           max by (cluster) (clusterportal_node_quorate) == 0
           unless on (cluster) clusterportal_node_mode{mode="observing"}
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -86,6 +81,7 @@ groups:
           label_replace(max by (cluster, peer) (clusterportal_peer_up and on (cluster, node) clusterportal_node_quorate == 1),
             "node", "$1", "peer", "(.*)") == 0
           unless on (cluster, node) clusterportal_node_mode{mode="observing"}
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -96,6 +92,7 @@ groups:
         expr: |
           max by (cluster, node) (clusterportal_node_reporting) == 0
           and on (cluster, node) (clusterportal_node_up == 1 or clusterportal_agent_portal_connected == 0)
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -103,7 +100,9 @@ groups:
           description: It still takes part in failover. The agent's log says why it cannot connect.
 
       - alert: ClusterPortalDuplicateVip
-        expr: count by (cluster, vip) (group by (cluster, vip, node) (clusterportal_vip_held unless clusterportal_vip_anycast)) > 1
+        expr: |
+          count by (cluster, vip) (group by (cluster, vip, node) (clusterportal_vip_held unless clusterportal_vip_anycast)) > 1
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -123,6 +122,7 @@ groups:
               unless on (cluster, node) clusterportal_agent_info
             )
           )
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -130,7 +130,9 @@ groups:
           description: Run "clusterportal-agent status" on a node to see what the group waits for.
 
       - alert: ClusterPortalGroupBlocked
-        expr: group by (cluster, group, node) (clusterportal_group_state{state="blocked"})
+        expr: |
+          group by (cluster, group, node) (clusterportal_group_state{state="blocked"})
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -151,14 +153,6 @@ groups:
           summary: "Group {{ $labels.group }} of {{ $labels.cluster }} has moved to another node"
           description: The Events page shows the cause.
 
-      - alert: ClusterPortalFailoverAtRisk
-        expr: max by (cluster) (clusterportal_failover_risks) > 0
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.cluster }} would not survive the loss of one node or path"
-          description: The What if page names the failure and the remedy.
-
       - alert: ClusterPortalFencingFailed
         expr: max by (cluster, node) (increase(clusterportal_fencings_total{result="failed"}[10m])) > 0
         labels: { severity: critical }
@@ -167,20 +161,14 @@ groups:
           description: Groups may be waiting. Fix the fence device, or power the lost node off and confirm that.
 
       - alert: ClusterPortalFenceDeviceDown
-        expr: max by (cluster, node, device) (clusterportal_fence_device_up) == 0
+        expr: |
+          max by (cluster, node, device) (clusterportal_fence_device_up) == 0
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "Fence device {{ $labels.device }} does not answer {{ $labels.node }} of {{ $labels.cluster }}"
           description: A failover that needs this device would wait for an operator.
-
-      - alert: ClusterPortalRevisionBehind
-        expr: max by (cluster) (sum without (node) (clusterportal_node_reporting) - clusterportal_agents_on_revision) > 0
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: "Nodes of {{ $labels.cluster }} do not run the newest revision"
-          description: Look for a staged rollout that is waiting, and for revision-refused events.
 
       - alert: ClusterPortalRevisionRefused
         expr: max by (cluster, node) (increase(clusterportal_revisions_refused_total[15m])) > 0
@@ -192,7 +180,9 @@ groups:
   - name: clusterportal-node
     rules:
       - alert: ClusterPortalPathDown
-        expr: group by (cluster, path) (clusterportal_path_up == 0 and on (cluster, node, peer) clusterportal_peer_up == 1)
+        expr: |
+          group by (cluster, path) (clusterportal_path_up == 0 and on (cluster, node, peer) clusterportal_peer_up == 1)
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -223,7 +213,9 @@ groups:
           description: The machine is overloaded or is being paused. Fix that, or raise deadtime.
 
       - alert: ClusterPortalNodeWarning
-        expr: group by (cluster, node, code) (clusterportal_node_warning)
+        expr: |
+          group by (cluster, node, code) (clusterportal_node_warning)
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -233,7 +225,9 @@ groups:
   - name: clusterportal-balancing
     rules:
       - alert: ClusterPortalServiceDown
-        expr: max by (cluster, service) (clusterportal_service_usable_servers and on (cluster, node) clusterportal_vip_held) == 0
+        expr: |
+          max by (cluster, service) (clusterportal_service_usable_servers and on (cluster, node) clusterportal_vip_held) == 0
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -241,7 +235,9 @@ groups:
           description: Clients are refused, or reach only the fallback server.
 
       - alert: ClusterPortalRealServerDown
-        expr: min by (cluster, service, server) (clusterportal_real_server_up) == 0
+        expr: |
+          min by (cluster, service, server) (clusterportal_real_server_up) == 0
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -251,6 +247,7 @@ groups:
       - alert: ClusterPortalCertificateExpiring
         expr: |
           min by (cluster, service, server) (clusterportal_real_server_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+          unless on (cluster) clusterportal_verdict{grade!="unknown"}
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -54,6 +54,7 @@ internal static class CommandRows
         new("host-setup x", 4, "There is no node or real server x"),
         new("rollback 99", 6, "There is no revision 99. The newest is 1"),
         new("rollback", 6, "The cluster has no earlier revision"),
+        new("alerts test", 1, "the cluster has no recipient"),
         new("standby x", 4, "a, b, c"),
         new("move x b", 4, "vip, job"),
         new("drill --cut a,x", 4, "has no node \"x\". It has: a, b, c"),

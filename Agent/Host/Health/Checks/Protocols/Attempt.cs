@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Checks.Protocols;
@@ -20,7 +21,7 @@ internal sealed class Attempt(CheckTarget target, TimeProvider time, Cancellatio
     public string Heard { get; set; } = "";
 
     /// <value>Null: it showed no certificate.</value>
-    public DateTimeOffset? CertificateEnds { get; set; }
+    public CertificateLife? Certificate { get; set; }
 
     /// <value>The weight that a command asked for; null: the declared one.</value>
     public int? Weight { get; set; }

@@ -5,10 +5,10 @@ namespace ClusterPortal.Agent.Host.Health.Checks.Protocols;
 /// <summary>What one attempt found.</summary>
 /// <param name="Detail">e.g. <c>http 200</c>, <c>connection refused</c>; at most 200 characters.</param>
 /// <param name="Said">What the server said last, made readable.</param>
-/// <param name="CertificateEnds">Null: it showed none.</param>
+/// <param name="Certificate">Null: it showed none.</param>
 /// <param name="Counts">False: this node had nothing left to ask with, which says nothing about the server.</param>
 public readonly record struct CheckOutcome(
-    bool Ok, Sentence Detail, TimeSpan Took, string Said = "", DateTimeOffset? CertificateEnds = null, bool Counts = true)
+    bool Ok, Sentence Detail, TimeSpan Took, string Said = "", CertificateLife? Certificate = null, bool Counts = true)
 {
     private const int Longest = 200;
 

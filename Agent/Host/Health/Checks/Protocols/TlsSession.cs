@@ -33,7 +33,7 @@ internal sealed class TlsSession(Attempt attempt, Stream transport) : IDisposabl
     {
         try
         {
-            attempt.CertificateEnds = await tls.HandshakeAsync(host, attempt.Deadline) ? tls.CertificateEnds : throw Conversation.Closed();
+            attempt.Certificate = await tls.HandshakeAsync(host, attempt.Deadline) ? tls.Certificate : throw Conversation.Closed();
         }
         catch (AuthenticationException e)
         {
@@ -61,7 +61,7 @@ internal sealed class TlsSession(Attempt attempt, Stream transport) : IDisposabl
                 },
                 RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 {
-                    attempt.CertificateEnds = (certificate as X509Certificate2)?.NotAfter.ToUniversalTime();
+                    attempt.Certificate = certificate is X509Certificate2 shown ? CertificateLife.Of(shown) : null;
                     _certificates =
                         [certificate, .. chain?.ChainElements.Select(e => e.Certificate) ?? [], .. chain?.ChainPolicy.ExtraStore ?? []];
                     trouble = errors == SslPolicyErrors.None || !verifies ? null : Describe(errors, chain);
