@@ -30,7 +30,7 @@ public sealed class CollectService(
             Name = head.Name,
             Files = files.Value!,
             Timing = request.Timing,
-            AcceptSplitRisk = request.AcceptSplitRisk || head.IsWatched, // as in the portal's own import
+            AcceptSplitRisk = request.AcceptSplitRisk || head.IsWatched || head.Topology.Quorum.AcceptSplitRisk,
             Voters = request.Voters ?? [],
             Answers = request.Answers ?? new Dictionary<string, string>(StringComparer.Ordinal),
         });

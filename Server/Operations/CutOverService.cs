@@ -73,21 +73,36 @@ public sealed class CutOverService(
         {
             var cluster = live.Find(run.ClusterId) ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
             if (cluster.Head.IsWatched && run.Now.Kind == OperationKind.TakeOver)
+            {
+                // The keys cannot be taken back, so whatever would refuse the take-over must do so before the machines get them.
+                WatchEnding.RequireWhole(cluster.Head);
+                if (!await TryAsync(run, cluster, OperationKind.CheckTakeOver))
+                    continue;
                 await watchEnding.RunAsync(run, cluster);
-            var revision = new CutOverRevision(cluster);
-            try
-            {
-                await ResumeAsync(run, revision);
+            }
+
+            if (await TryAsync(run, cluster, run.Now.Kind))
                 return;
-            }
-            catch (OperationCanceledException) when (revision.IsOutdated)
-            {
-                run.Ending.ThrowIfCancellationRequested();
-            }
         }
     }
 
-    private async Task ResumeAsync(OperationRun run, CutOverRevision revision)
+    /// <summary>False: the topology has changed meanwhile, so it must begin again.</summary>
+    private async Task<bool> TryAsync(OperationRun run, LiveCluster cluster, string kind)
+    {
+        var revision = new CutOverRevision(cluster);
+        try
+        {
+            await ResumeAsync(run, revision, kind);
+            return true;
+        }
+        catch (OperationCanceledException) when (revision.IsOutdated)
+        {
+            run.Ending.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    private async Task ResumeAsync(OperationRun run, CutOverRevision revision, string kind)
     {
         var head = revision.Head;
         var nodes = Nodes(head.Id, run, revision, run.Ending);
@@ -105,7 +120,7 @@ public sealed class CutOverService(
         run.Tell(o => o with { Steps = [.. o.Steps.Where(s => s.State != OperationState.Running)] });
         try
         {
-            await (run.Now.Kind switch
+            await (kind switch
             {
                 OperationKind.TakeOver => takeOver.ResumeAsync(checkpoint),
                 OperationKind.HandBack => new HandBack(head.Topology, nodes).ResumeAsync(checkpoint),
@@ -118,7 +133,8 @@ public sealed class CutOverService(
             throw new OperationFailedException(e.Reason);
         }
 
-        await EndTurnAsync(run, head);
+        if (kind == run.Now.Kind)
+            await EndTurnAsync(run, head);
     }
 
     /// <summary>An interrupted operation keeps its turn at the agents, for the portal that resumes it.</summary>

@@ -13,12 +13,18 @@ public sealed class WatchEnding(RevisionStore revisions, ClusterLoader loader, T
     private static readonly TimeSpan LongestDelivery = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
 
+    /// <exception cref="OperationFailedException">The topology is only an outline.</exception>
+    internal static void RequireWhole(ClusterHead watched)
+    {
+        if (watched.Topology.Incomplete == true)
+            throw new OperationFailedException(ProblemRemedies.CompleteTopology);
+    }
+
     /// <exception cref="OperationFailedException">The cluster cannot be taken over, or an agent did not get the keys.</exception>
     internal async Task RunAsync(OperationRun run, LiveCluster cluster)
     {
         var watched = cluster.Head;
-        if (watched.Topology.Incomplete == true)
-            throw new OperationFailedException(ProblemRemedies.CompleteTopology);
+        RequireWhole(watched);
         var ended = await revisions.EndWatchingAsync(watched, run.Now.By, run.Ending);
         if (ended.Error is { } error)
             throw new OperationFailedException(Sentence.Reported(error.Message));

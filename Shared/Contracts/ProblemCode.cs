@@ -269,6 +269,12 @@ public static class ProblemCode
     /// <manual severity="warning" subject="group" details="placement.md#how-a-node-is-chosen"/>
     public const string NoStandby = "no-standby";
 
+    /// <summary>
+    /// If its owner failed, it would wait for an operator, because nothing can prove that it is off, or the others would lack quorum.
+    /// </summary>
+    /// <manual severity="warning" subject="group" details="fencing.md#fail-over-by-hand"/>
+    public const string ManualFailover = "manual-failover";
+
     /// <summary>It may run on the <c>nodes</c>, but the conditions that check its service list only the other candidates.</summary>
     /// <manual severity="warning" subject="group" details="placement.md#a-node-that-no-condition-checks"/>
     public const string NodeUnchecked = "node-unchecked";

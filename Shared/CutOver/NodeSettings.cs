@@ -77,6 +77,7 @@ internal static class NodeSettings
                 PreferredOnly = false,
                 ScoreRange = null,
                 Takeover = null,
+                AcceptManualFailover = null,
                 ClientCheck = null,
             })],
     };

@@ -48,6 +48,9 @@ public static class ProblemRemedies
 
     public static Sentence CheckObserver(string nodes) => $"Check the firewalls, routes and switch ports between {nodes} and the VIP.";
 
+    public static Sentence AcceptManualFailover(string group) =>
+        $"If you fail it over by hand on purpose, run \"clusterportal edit --set /groups/{group}/acceptManualFailover=true\".";
+
     public static Sentence AdmitObservers(string nodes, string group) =>
         $"Exempt {nodes} from firewall rules, rate limits and bans, or correct \"clientCheck\". If the tests are blocked on purpose, run "
         + $"\"cleanup {group}\".";

@@ -86,6 +86,7 @@ public static class RemedyGuide
         ProblemCode.CertificateExpired => [RenewCertificate, RenewCertificateOn(Node)],
         ProblemCode.CannotTakeOver => [RepairPredecessor(Node), ReloadKeepalived(Node)],
         ProblemCode.FilesDiffer => [AlignFiles],
+        ProblemCode.ManualFailover => [RiskRemedies.NoFencing(Node), AcceptManualFailover(Group)],
         ProblemCode.NodeUnchecked => [CheckEveryCandidate(Node)],
         _ => [WarningDescriptors.Find(code)?.Remedy],
     };

@@ -41,6 +41,9 @@ public sealed record Group
     /// <value><see cref="TakeoverPolicy.Fencing"/> unless set.</value>
     public TakeoverPolicy? Takeover { get; init; }
 
+    /// <value>True: it is meant that the loss of its owner needs an operator, so that is no problem in the status.</value>
+    public bool? AcceptManualFailover { get; init; }
+
     /// <value>What each candidate node checks continuously; null: nothing. <see cref="GroupConditions.Of"/> has all that count.</value>
     public IReadOnlyList<NodeCondition>? Conditions { get; init; }
 

@@ -41,15 +41,25 @@ internal sealed record AlertRecord(long Sequence, IReadOnlyList<string> Problems
         if (other is not { Problems: not null })
             return this;
         var isOtherNewer = (other.Sequence, other.Edition).CompareTo((Sequence, Edition)) > 0;
+        if (isOtherNewer && other.Edition == 0)
+            return this with { Sequence = other.Sequence, Problems = other.Problems, Open = [] };
         var (newer, older) = isOtherNewer ? (other, this) : (this, other);
-        if (newer.Edition == 0 || older.Senders.All(sender => sender.Value <= newer.Senders.GetValueOrDefault(sender.Key)))
+        if (older.Senders.All(sender => sender.Value <= newer.Senders.GetValueOrDefault(sender.Key)))
             return newer;
-        var senders = newer.Senders.Concat(older.Senders).GroupBy(sender => sender.Key, sender => sender.Value, StringComparer.Ordinal);
+        var waiting = older.Messages.Where(one => one.State == AlertDelivery.Pending)
+            .ExceptBy(newer.Messages.Select(one => (one.RecipientKey, one.At)), one => (one.RecipientKey, one.At));
+        var lastId = newer.Messages.Select(one => one.Id).DefaultIfEmpty().Max();
         var both = newer.WithOpen([.. newer.Open.UnionBy(older.Open, AlertTimers.Key)]) with
         {
-            Senders = senders.ToDictionary(counts => counts.Key, counts => counts.Max(), StringComparer.Ordinal),
+            Senders = Highest(newer.Senders, older.Senders),
+            ToldMoves = Highest(newer.ToldMoves, older.ToldMoves),
+            Messages = [.. newer.Messages, .. waiting.Select((one, i) => one with { Id = lastId + 1 + i })],
             Edition = Math.Max(Edition, other.Edition),
         };
         return both.AsNextEdition();
     }
+
+    private static Dictionary<string, long> Highest(IReadOnlyDictionary<string, long> some, IReadOnlyDictionary<string, long> others) =>
+        some.Concat(others).GroupBy(one => one.Key, one => one.Value, StringComparer.Ordinal)
+            .ToDictionary(ofNode => ofNode.Key, ofNode => ofNode.Max(), StringComparer.Ordinal);
 }

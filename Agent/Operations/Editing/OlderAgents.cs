@@ -9,9 +9,10 @@ public static class OlderAgents
     private static readonly Version ThisRelease = new(0, 8, 0);
 
     /// <summary>Why the cluster may not take this change yet; null: it may.</summary>
-    /// <remarks>This release has added no field to the topology. One that it adds must be named here.</remarks>
+    /// <remarks>Each field that this release adds to the topology must be named here.</remarks>
     public static PortalError? Refusal(ClusterTopology before, ClusterTopology after, ClusterStatus status) =>
-        TooNew(before, after, status, ThisRelease, fieldsOf: _ => []);
+        TooNew(before, after, status, ThisRelease, topology =>
+            topology.Groups.Any(group => group.AcceptManualFailover is not null) ? ["acceptManualFailover"] : []);
 
     /// <summary>A node without a report does not count: a dead one must not block the changes that deal with its loss.</summary>
     /// <param name="fieldsOf">Names the fields of a topology that came with the release.</param>

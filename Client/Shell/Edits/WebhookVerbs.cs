@@ -10,7 +10,8 @@ internal static class WebhookVerbs
     public static PartVerb Add()
     {
         var url = PartVerb.Subject("url", "It is stored as a secret.");
-        var command = new Command("webhook", "Send alerts to a URL, such as one of Slack.") { url };
+        var command = new Command("webhook", "Send alerts to a URL, such as one of Slack. To run a program instead, use "
+            + "\"edit --set /alerts/command=[PROGRAM]\".") { url };
         return new(command, (args, draft) =>
         {
             Webhooks(draft).Add((JsonNode)args.GetRequiredValue(url));

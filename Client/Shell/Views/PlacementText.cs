@@ -22,7 +22,8 @@ internal static class PlacementText
                 yield return new("placement", $"{plan.Group}: {string.Join("; ", plan.Candidates.Select(Candidate))}");
             if (PlacementWords.Failback(plan, view.Reports) is { } failback)
                 yield return new("failback", failback);
-            if (PlacementWords.Risk(plan) is { } risk)
+            var isProblem = view.Problems.Any(one => one.Code == ProblemCode.ManualFailover && one.Subject == group.Name);
+            if (!isProblem && PlacementWords.Risk(plan) is { } risk)
                 yield return new("risk", risk);
             foreach (var line in Waiting(view, group, plan))
                 yield return line;

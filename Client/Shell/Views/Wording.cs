@@ -65,8 +65,12 @@ internal static class Wording
         where url is not null
         select $"{problem.Data["group"]} {condition.Name}: {url}";
 
-    public static string Outcome(ClientOutcome one) =>
-        $"{one.Seen.Service ?? one.Seen.Address} {ServedView.Word(one.State)}: {one.Message}";
+    /// <summary>An answer to ping or ARP says nothing about the service.</summary>
+    public static string Outcome(ClientOutcome one)
+    {
+        var isOnlyReachable = one is { State: ServedState.Served, Seen.Evidence: <= ServedEvidence.Ping };
+        return $"{one.Seen.Service ?? one.Seen.Address} {(isOnlyReachable ? "reachable" : ServedView.Word(one.State))}: {one.Message}";
+    }
 
     public static string Length(long ms)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status.Diagnosis;
 
 namespace ClusterPortal.Shared.Status.Changes;
 
@@ -91,6 +92,9 @@ public sealed class Harm(HarmBaseline before, HarmScope scope, ClusterView view)
     private bool Counts(ClusterProblem problem) => problem.SubjectKind switch
     {
         _ when IsDown(problem) => _running.Contains(problem.Subject),
+
+        // Nothing has moved or stopped, and the check itself may be what is wrong.
+        _ when problem.Code == ProblemCode.NotServed && problem.Data.GetValueOrDefault("reason") == FailingChecks.Reason => false,
         _ when _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item)) => false,
         SubjectKind.Group => _running.Contains(problem.Subject),
         SubjectKind.Service => _served.Contains(problem.Subject),

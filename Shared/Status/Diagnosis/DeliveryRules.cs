@@ -15,12 +15,17 @@ internal static class DeliveryRules
         var own = status.Topology.Alerts;
         var recipients = own.Mail.Concat(own.Webhooks.Select(Secrets.HideWebhook)).Concat(alerts.DefaultRecipients ?? []);
         return from alike in recipients.CountBy(shown => shown, StringComparer.Ordinal)
-               let tried = alerts.Deliveries.Where(one => one.Recipient == alike.Key && IsTried(one)).Take(alike.Value)
-               from failing in tried.Where(one => one.KeepsFailing()).Take(1)
+               let deliveries = alerts.Deliveries.Where(one => one.Recipient == alike.Key).ToList()
+               from failing in SinceAllWereReached(deliveries, alike.Value).Where(one => one.KeepsFailing()).Take(1)
                select FindingOf(failing);
     }
 
-    private static bool IsTried(AlertDelivery delivery) => delivery.State != AlertDelivery.Pending || delivery.Error is not null;
+    /// <param name="deliveries">Newest first.</param>
+    private static IEnumerable<AlertDelivery> SinceAllWereReached(List<AlertDelivery> deliveries, int recipients)
+    {
+        var last = deliveries.Where(one => one.State == AlertDelivery.Delivered).ElementAtOrDefault(recipients - 1);
+        return deliveries.TakeWhile(one => one != last);
+    }
 
     private static Finding FindingOf(AlertDelivery failing) =>
         new(NodeWarning.AlertUndelivered, ProblemSeverity.Warning, SubjectKind.Cluster, "",

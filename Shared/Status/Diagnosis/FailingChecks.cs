@@ -18,7 +18,7 @@ internal static class FailingChecks
         from one in view.Groups
         where one is { IsWanted: true, Owners.Count: > 0, Declared.OnEveryMember: false } && one.Addresses.Any()
         where one.Owners.All(owner => FailedChecks(view, one, owner).Any()) && !IsTested(view, one)
-        let nodes = Candidates(view, one).Union(one.Owners, StringComparer.Ordinal).ToList()
+        let nodes = Candidates(view, one).Where(view.IsReporting).Union(one.Owners, StringComparer.Ordinal).ToList()
         where nodes.TrueForAll(node => FailedChecks(view, one, node).Any())
         select new Finding(ProblemCode.NotServed, ProblemSeverity.Critical, SubjectKind.Group, one.Name,
             $"{Some(one.Addresses)} is not served. Its check fails on every node that could run it: {Some(nodes)}.",
@@ -35,14 +35,14 @@ internal static class FailingChecks
 
     private static IEnumerable<string> Candidates(ClusterView view, GroupView group) => view.IsObserved
         ? group.Reports.Select(on => on.Node)
-            .Where(node => view.ReportOf(node)!.CutOver?.Watch is { Fault: null } || HasFailedScript(view, node))
+            .Where(node => view.ReportOf(node)!.CutOver?.Watch is { Fault: null } || FailedScripts(view, node).Length > 0)
         : (group.Plan?.Candidates ?? []).Where(candidate => candidate.Verdict != "ruled-out").Select(candidate => candidate.Node);
 
     /// <summary>The keys of their problems. A link or a file says nothing about the service.</summary>
     private static IEnumerable<string> FailedChecks(ClusterView view, GroupView group, string node)
     {
         if (view.IsObserved)
-            return HasFailedScript(view, node) && TracksScript(group) ? Keys(node, ProblemCode.CannotTakeOver) : [];
+            return FailedScripts(view, node).Any(script => Tracks(group, script)) ? Keys(node, ProblemCode.CannotTakeOver) : [];
         return from seen in view.ReportOf(node)?.Conditions ?? []
                where seen.Group == @group.Name && seen.State == ConditionState.Failing
                where @group.Declared.Conditions?.Any(declared => declared.Name == seen.Name && IsCheck(declared)) == true
@@ -52,8 +52,18 @@ internal static class FailingChecks
     private static bool IsCheck(NodeCondition condition) =>
         condition is not (InterfaceCondition or FileCondition) && condition.Leader != true;
 
-    private static bool TracksScript(GroupView group) => group.Declared.Conditions?.Any(IsCheck) == true;
+    /// <summary>The import writes a script's name with hyphens, and adds a number to the variant of a second node.</summary>
+    private static bool Tracks(GroupView group, string script)
+    {
+        var name = string.Concat(script.Select(c => char.IsAsciiLetterOrDigit(c) || c == '.' ? c : '-')).Trim('-', '.');
+        return group.Declared.Conditions?.Any(one => IsCheck(one) && (one.Name == name || IsVariant(one.Name))) == true;
 
-    private static bool HasFailedScript(ClusterView view, string node) =>
-        KeyedText.Of(view.ReportOf(node)?.CutOver?.Watch?.Fault)?.Key == "watch.script-fails";
+        bool IsVariant(string other) =>
+            other.StartsWith(name + "-", StringComparison.Ordinal) && other[(name.Length + 1)..].All(char.IsAsciiDigit);
+    }
+
+    private static string[] FailedScripts(ClusterView view, string node) =>
+        KeyedText.Of(view.ReportOf(node)?.CutOver?.Watch?.Fault) is { Key: "watch.script-fails", Args: [{ Text: { } names }] }
+            ? names.Split(", ")
+            : [];
 }

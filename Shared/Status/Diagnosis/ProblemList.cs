@@ -60,7 +60,7 @@ internal sealed class ProblemList
             .. revisions, .. NodeRules.Of(view), .. WarningRules.Of(view), .. QuorumRules.Of(view), .. GroupRules.Of(view),
             .. RouteRules.Of(view), .. DirectorRules.Of(view), .. CloudRules.Of(view), .. StandbyRules.Of(view),
             .. ServiceRules.Of(view), .. CertificateRules.Of(view), .. CopyRules.AsynchronousPrimaries(view), .. PortalRules.Agents(view),
-            .. LastCopyRules.Of(view), .. new LastVotes(view).Findings(),
+            .. LastCopyRules.Of(view), .. new LastVotes(view).Findings(), .. ManualFailovers.Of(view),
         ];
         return Installation.IsUnderWay(view) ? Installation.Explain(view, findings) : findings;
     }

@@ -34,7 +34,8 @@ internal static class VerdictRules
         ProblemCode.FewerDirectors, ProblemCode.LastCopy,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
         ProblemCode.NodeUnchecked, CertificateRules.Ending, ProblemCode.NotBalanced,
-        ProblemCode.CannotTakeOver, ProblemCode.FilesDiffer, ProblemCode.Observing, ServedRules.NoPing, NodeWarning.AlertUndelivered,
+        ProblemCode.CannotTakeOver, ProblemCode.FilesDiffer, ProblemCode.Observing, ServedRules.NoPing,
+        ProblemCode.ManualFailover, NodeWarning.AlertUndelivered,
     ];
 
     public static Verdict Of(ClusterView view)

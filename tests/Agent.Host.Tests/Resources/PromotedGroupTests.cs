@@ -16,7 +16,7 @@ public sealed class PromotedGroupTests
         hosts.WaitForOwner(1);
         hosts.Until(() => Roles(hosts) == "master slave", "the first copy is not the only primary");
         hosts.WaitForStatus(1, "unknown blocked");
-        hosts.WaitForStatus(1, "risk        unknown will not fail over by itself");
+        hosts.WaitForStatus(1, "unknown will not fail over by itself");
 
         hosts.Ask(1, "standby");
         hosts.WaitForOwner(2);

@@ -87,7 +87,8 @@ internal sealed class TruthCluster : AgentCluster
         (Owner, Reader) = (holder, Site.Nodes > 2 ? 3 : 3 - holder);
         var status = Status();
         return status.Contains(" Healthy.", StringComparison.Ordinal) && status.Split('\n').Any(line =>
-            line.StartsWith("clients ", StringComparison.Ordinal) && line.Contains($"{Vip} served", StringComparison.Ordinal));
+            line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["clients", var vip, "served:" or "reachable:", ..]
+            && vip == $"{Vip}");
     }
 
     public Action Shell(int host, string begin, string end)

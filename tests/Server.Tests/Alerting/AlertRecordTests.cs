@@ -37,7 +37,7 @@ public sealed class AlertRecordTests
     [Fact]
     public void A_problem_that_the_previous_release_has_told_gets_its_end()
     {
-        const string json = """{"sequence":3,"problems":["node-lost:lb2","critical"]}""";
+        const string json = """{"sequence":3,"problems":["node-lost:lb2","node-standby:lb1","critical"]}""";
         var stored = JsonSerializer.Deserialize(json, StateJson.Default.AlertRecord);
         var record = AlertRecord.None.MergedWith(stored);
         var alerts = new MemberAlerts(new(_ => new(StringComparer.Ordinal)));
@@ -55,6 +55,35 @@ public sealed class AlertRecordTests
     }
 
     [Fact]
+    public void A_move_that_the_losing_half_has_told_stays_told()
+    {
+        var winner = Sent(Queued("lb2"), by: "lb1").AsNextEdition() with { ToldMoves = Told(4) };
+        var loser = Sent(Queued("lb1"), by: "lb2") with { ToldMoves = Told(9) };
+
+        Assert.Equal(Told(9), winner.MergedWith(loser).ToldMoves);
+    }
+
+    [Fact]
+    public void An_agent_of_the_previous_release_takes_no_waiting_message_away()
+    {
+        var own = Queued("lb2") with { ToldMoves = Told(4) };
+
+        var merged = own.MergedWith(new(Sequence: 1, ["node-lost:lb1"]));
+
+        Assert.Equal((own.Messages, own.ToldMoves, "node-lost:lb1"), (merged.Messages, merged.ToldMoves, Assert.Single(merged.Problems)));
+    }
+
+    [Fact]
+    public void A_recipient_stays_unreached_while_the_next_message_has_its_first_attempts()
+    {
+        var first = Queued("lb2").Messages[0] with { State = AlertDelivery.Failed, Attempts = 6, Error = "HTTP 404" };
+        var next = first with { Id = 2, State = AlertDelivery.Pending, Attempts = 1 };
+
+        Assert.Single((AlertRecord.None with { Messages = [first, next] }).Undelivered());
+        Assert.Empty((AlertRecord.None with { Messages = [first, next with { State = AlertDelivery.Delivered }] }).Undelivered());
+    }
+
+    [Fact]
     public void A_waiting_message_is_stored_whole()
     {
         var record = Queued("lb2");
@@ -65,6 +94,8 @@ public sealed class AlertRecordTests
         Assert.Equal(record.Messages[0].Notices, Assert.Single(read.Due(Pictures.Now)).Notices);
         Assert.Equal("node-lost:lb2", Assert.Single(read.Open).Key);
     }
+
+    private static Dictionary<string, long> Told(long sequence) => new(StringComparer.Ordinal) { ["lb2"] = sequence };
 
     private static AlertRecord Queued(string lost)
     {

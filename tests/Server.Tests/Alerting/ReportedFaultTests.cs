@@ -178,7 +178,7 @@ public sealed class ReportedFaultTests
         ("It only tells how early the certificate's end is a warning. CertificateWarningTests shows that.",
             ["CheckReport: CertificateBegins", "ConditionReport: CertificateBegins", "VipObservation: CertificateBegins"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),
-        ("It concerns a failure that has not happened. Failover readiness lists it.", ["PlacementReport: Risk"]),
+        ("It is weighed against the topology and the releases of all agents. ManualFailoverTests shows that.", ["PlacementReport: Risk"]),
         ("It counts only while other software runs the cluster. WatchedClusterTests shows that.", ["CutOverReport: Watch"]),
         ("The cut-over shows it, while the cluster has the problem observing.",
             ["CutOverReport: Predecessors Retired Groups PartialGroups Differences Obstacles"]),

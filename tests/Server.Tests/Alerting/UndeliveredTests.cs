@@ -17,6 +17,7 @@ public sealed class UndeliveredTests
         var untried = Arrived with { State = AlertDelivery.Pending, Attempts = 0 };
 
         Assert.Equal("Degraded. Alerts do not reach https://chat.example/***.", ProblemText.Verdict(View(webhooks: 1, untried, Refused)));
+        Assert.Single(View(webhooks: 1, untried with { Attempts = 1, Error = "HTTP 404" }, Refused).Problems);
         Assert.Empty(View(webhooks: 1, Arrived, Refused).Problems);
         Assert.Empty(View(webhooks: 0, Refused).Problems);
     }

@@ -199,6 +199,8 @@ public sealed class WatchedClusterTests
         Assert.Equal("bad", ClusterView.Of(Answering(ClientTest.Echo)).Verdict.Grade);
         Assert.All(ClusterView.Of(Answering(ClientTest.Echo)).Clients, outcome => Assert.Equal(ServedState.NotServed, outcome.State));
         Assert.Contains("not-served vip", Faults(Answering(ClientTest.Echo)), StringComparer.Ordinal);
+        var other = tracked with { Conditions = [tracked.Conditions[0] with { Name = "haproxy-db" }] };
+        Assert.DoesNotContain("not-served vip", Faults(both with { Topology = Pair with { Groups = [other] } }), StringComparer.Ordinal);
         Assert.Equal("warn", ClusterView.Of(Answering(ClientTest.Check)).Verdict.Grade);
 
         ClusterStatus Answering(ClientTest test) =>

@@ -27,6 +27,7 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
     private readonly ConcurrentQueue<object> _received = new();
     private readonly List<TestAgent> _machines = [];
     private string _line = "";
+    private string[] _obstacles = [];
 
     private ClusterHead Head => portal.Live.Find(_cluster)!.Head;
 
@@ -125,6 +126,17 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
         await AddAsync("lb1", Keepalived(110));
         await UntilAsync(topology => topology.Groups.Count == 1);
         Assert.True(Head.Topology.Incomplete);
+    }
+
+    [Fact]
+    public async Task A_refused_take_over_leaves_the_cluster_watched_and_hands_out_no_key()
+    {
+        await AddPairAsync();
+        _obstacles = ["the kernel has no IPVS"];
+
+        Assert.Contains("the kernel has no IPVS", (await portal.EndedAsync(_cluster, await TakeOverAsync())).Error);
+        Assert.True(Head.IsWatched);
+        Assert.DoesNotContain(_received.OfType<KeyRing>(), ring => ring.Keys.Contains(Head.Keys.Keys[0]));
     }
 
     [Fact]
@@ -239,7 +251,8 @@ public sealed class WatcherTests(PortalFixture portal) : IAsyncLifetime
     private CommandResult FilesOf(string host)
     {
         ImportFile[] files = _files[host] is [_, ..] text ? [new("/etc/keepalived/keepalived.conf", Encoding.UTF8.GetBytes(text))] : [];
-        return new(Ok: true) { CutOver = new(new() { Observing = true }) { Files = files } };
+        var number = Head.Revision.Number;
+        return new(Ok: true) { CutOver = new(new() { Observing = true, Obstacles = _obstacles }) { Files = files, Revision = number } };
     }
 
     private async Task RefusedAsync(string host, string why)

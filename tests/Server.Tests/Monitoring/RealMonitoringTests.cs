@@ -94,7 +94,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
         await _cluster.EndPortalAsync("KILL");
         _cluster.KillAgent(3);
         await QueryAsync("ALERTS{alertname=\"ClusterPortalAbsent\"}");
-        await QueryAsync("ALERTS{alertname=\"ClusterPortalNodeLost\",cluster=\"real\",node=\"c\"}");
+        await QueryAsync("ALERTS{alertname=\"ClusterPortalProblem\",cluster=\"real\",code=\"node-lost\"}");
         await NoCriticalAlertAsync(labels => (string?)labels["cluster"] == "real");
         await QueryAsync("clusterportal_vip_held");
         await EveryRuleEvaluatesAsync();

@@ -52,8 +52,6 @@ tests:
       - &portal { series: 'clusterportal_build_info{instance="p1"}', values: 1x30 }
       - { series: 'clusterportal_database_up{instance="p1"}', values: 0x30 }
       - { series: 'clusterportal_omitted_series{instance="p1"}', values: 7x30 }
-      - { series: 'clusterportal_alerts_undelivered{cluster="web", state="retrying", instance="p1"}', values: 1x30 }
-      - { series: 'clusterportal_alerts_undelivered{cluster="web", state="retrying", instance="p2"}', values: 1x30 }
       - { series: 'clusterportal_sign_in_failures_total{instance="p1"}', values: 0+3x30 }
       - { series: 'clusterportal_sign_in_failures_total{instance="p2"}', values: 0+3x30 }
     promql_expr_test:
@@ -72,121 +70,17 @@ tests:
       - { series: 'clusterportal_node_reporting{cluster="web", node="a", instance="p2"}', values: 1x2 0x28 }
       - { series: 'clusterportal_agent_info{cluster="web", node="a", instance="a"}', values: _x3 1x9 stale }
       - { series: 'clusterportal_agent_portal_connected{cluster="web", node="a", instance="a"}', values: _x3 0x9 stale }
+      - { series: 'clusterportal_problems{cluster="web", code="cluster-silent", severity="warning"}', values: _x3 1x27 }
     promql_expr_test:
       - { expr: *firing, eval_time: 2m, exp_samples: [] }
       - expr: *firing
         eval_time: 10m
         exp_samples:
-          - { labels: '{alertname="ClusterPortalAgentDisconnected", cluster="web", node="a"}', value: 1 }
+          - { labels: '{alertname="ClusterPortalProblem", cluster="web", code="cluster-silent"}', value: 1 }
       - expr: *firing
         eval_time: 15m
         exp_samples:
           - { labels: '{alertname="ClusterPortalClusterSilent", cluster="web"}', value: 1 }
-
-  - name: a minority without quorum is a lost node, not a lost cluster
-    interval: 1m
-    input_series:
-      - *portal
-      - { series: 'clusterportal_node_quorate{cluster="web", node="a"}', values: 0x30 }
-      - { series: 'clusterportal_node_quorate{cluster="web", node="b"}', values: 1x4 0x25 }
-      - { series: 'clusterportal_peer_up{cluster="web", node="a", peer="b"}', values: 0x30 }
-      - { series: 'clusterportal_peer_up{cluster="web", node="b", peer="a"}', values: 0x30 }
-      - { series: 'clusterportal_path_up{cluster="web", node="b", peer="a", path="lan"}', values: 0x30 }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 4m
-        exp_samples:
-          - { labels: '{alertname="ClusterPortalNodeLost", cluster="web", node="a", peer="a"}', value: 1 }
-      - expr: *firing
-        eval_time: 8m
-        exp_samples:
-          - { labels: '{alertname="ClusterPortalNoQuorum", cluster="web"}', value: 1 }
-
-  - name: nodes that only observe raise nothing
-    interval: 1m
-    input_series:
-      - *portal
-      - { series: 'clusterportal_node_quorate{cluster="web", node="a"}', values: 0x30 }
-      - { series: 'clusterportal_node_mode{cluster="web", node="a", mode="observing"}', values: 1x30 }
-      - { series: 'clusterportal_group_enabled{cluster="web", group="vip"}', values: 1x30 }
-    promql_expr_test:
-      - { expr: *firing, eval_time: 10m, exp_samples: [] }
-
-  - name: one owner seen three times, a move, then two owners
-    interval: 1m
-    input_series:
-      - *portal
-      - { series: 'clusterportal_vip_held{cluster="web", node="a", vip="192.0.2.1", instance="p1"}', values: 1x30 }
-      - { series: 'clusterportal_vip_held{cluster="web", node="a", vip="192.0.2.1", instance="p2"}', values: 1x30 }
-      - { series: 'clusterportal_vip_held{cluster="web", node="a", vip="192.0.2.1", instance="a"}', values: 1x30 }
-      - { series: 'clusterportal_vip_held{cluster="web", node="b", vip="192.0.2.1", instance="b"}', values: _x3 1 stale _ 1x10 }
-    promql_expr_test:
-      - { expr: *firing, eval_time: 2m, exp_samples: [] }
-      - { expr: *firing, eval_time: 3m, exp_samples: [] }
-      - expr: *firing
-        eval_time: 8m
-        exp_samples:
-          - { labels: '{alertname="ClusterPortalDuplicateVip", cluster="web", vip="192.0.2.1"}', value: 1 }
-
-  - name: a group is down when its owner is gone, not when the owner cannot be scraped
-    interval: 1m
-    input_series:
-      - *portal
-      - { series: 'clusterportal_group_enabled{cluster="web", group="vip"}', values: 1x30 }
-      - { series: 'clusterportal_group_enabled{cluster="web", group="off"}', values: 0x30 }
-      - { series: 'clusterportal_node_mode{cluster="web", node="b", mode="online"}', values: 1x30 }
-      - { series: 'clusterportal_agent_info{cluster="web", node="b"}', values: 1x30 }
-      - { series: 'clusterportal_agent_info{cluster="web", node="a"}', values: 1x3 stale }
-      - { series: 'clusterportal_group_state{cluster="web", node="a", group="vip", state="started"}', values: 1x3 stale }
-      - { series: 'clusterportal_group_state{cluster="web", node="b", group="vip", state="started"}', values: _x15 1x10 }
-      - { series: 'clusterportal_peer_up{cluster="web", node="b", peer="a"}', values: 1x9 0x20 }
-    promql_expr_test:
-      - { expr: *firing, eval_time: 3m, exp_samples: [] }
-      - { expr: *firing, eval_time: 9m, exp_samples: [] }
-      - expr: *firing
-        eval_time: 12m
-        exp_samples:
-          - { labels: '{alertname="ClusterPortalGroupDown", cluster="web", group="vip"}', value: 1 }
-      - { expr: *firing, eval_time: 15m, exp_samples: [] }
-    alert_rule_test:
-      - alertname: ClusterPortalGroupDown
-        eval_time: 12m
-        exp_alerts:
-          - exp_labels: { cluster: web, group: vip, severity: critical }
-            exp_annotations:
-              summary: Group vip of web runs nowhere
-              description: Run "clusterportal-agent status" on a node to see what the group waits for.
-
-  - name: a group is down when one portal exports three nodes that all hear each other
-    interval: 1m
-    input_series:
-      - *portal
-      - { series: 'clusterportal_group_enabled{cluster="web", group="vip"}', values: 1x30 }
-      - { series: 'clusterportal_node_mode{cluster="web", node="b", mode="online"}', values: 1x30 }
-      - { series: 'clusterportal_agent_info{cluster="web", node="c"}', values: 1x30 }
-      - { series: 'clusterportal_peer_up{cluster="web", node="a", peer="c", instance="p1"}', values: 1x30 }
-      - { series: 'clusterportal_peer_up{cluster="web", node="b", peer="c", instance="p1"}', values: 1x30 }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 3m
-        exp_samples:
-          - { labels: '{alertname="ClusterPortalGroupDown", cluster="web", group="vip"}', value: 1 }
-
-  - name: a waiting group is down even while a member is not heard
-    interval: 1m
-    input_series:
-      - *portal
-      - { series: 'clusterportal_group_enabled{cluster="web", group="db"}', values: 1x30 }
-      - { series: 'clusterportal_node_mode{cluster="web", node="b", mode="online"}', values: 1x30 }
-      - { series: 'clusterportal_peer_up{cluster="web", node="b", peer="c"}', values: 1x30 }
-      - { series: 'clusterportal_group_waiting{cluster="web", node="b", group="db", reason="cleanup"}', values: 1x30 }
-      - { series: 'clusterportal_group_state{cluster="web", node="b", group="db", state="blocked"}', values: 1x30 }
-    promql_expr_test:
-      - expr: *firing
-        eval_time: 3m
-        exp_samples:
-          - { labels: '{alertname="ClusterPortalGroupDown", cluster="web", group="db"}', value: 1 }
-          - { labels: '{alertname="ClusterPortalGroupBlocked", cluster="web", node="b", group="db"}', value: 1 }
 
   - name: events count once for all sources, and a restarted agent adds none
     interval: 1m
@@ -211,39 +105,17 @@ tests:
           - { labels: '{alertname="ClusterPortalFailover", cluster="web", group="vip"}', value: 1 }
       - { expr: *firing, eval_time: 25m, exp_samples: [] }
 
-  - name: a node that is away is not behind, a reporting one is
+  - name: a path that loses heartbeats
     interval: 1m
     input_series:
       - *portal
-      - { series: 'clusterportal_node_reporting{cluster="web", node="a", instance="p1"}', values: 1x30 }
-      - { series: 'clusterportal_node_reporting{cluster="web", node="b", instance="p1"}', values: 0x4 1x25 }
-      - { series: 'clusterportal_agents_on_revision{cluster="web", instance="p1"}', values: 1x30 }
-    promql_expr_test:
-      - { expr: *firing, eval_time: 18m, exp_samples: [] }
-      - expr: *firing
-        eval_time: 21m
-        exp_samples:
-
-  - name: lost redundancy
-    interval: 1m
-    input_series:
-      - *portal
-      - { series: 'clusterportal_peer_up{cluster="web", node="a", peer="b"}', values: 1x30 }
-      - { series: 'clusterportal_path_up{cluster="web", node="a", peer="b", path="serial"}', values: 0x30 }
-      - { series: 'clusterportal_path_up{cluster="web", node="a", peer="b", path="lan"}', values: 1x30 }
       - { series: 'clusterportal_path_loss_ratio{cluster="web", node="a", peer="b", path="lan"}', values: 0.25x30 }
-      - { series: 'clusterportal_failover_risks{cluster="web"}', values: 2x30 }
-      - { series: 'clusterportal_fence_device_up{cluster="web", node="a", device="ipmi"}', values: 0x30 }
-      - { series: 'clusterportal_node_warning{cluster="web", node="a", code="no-ip-vs"}', values: 1x30 }
     promql_expr_test:
       - { expr: *firing, eval_time: 1m, exp_samples: [] }
       - expr: *firing
         eval_time: 16m
         exp_samples:
-          - { labels: '{alertname="ClusterPortalPathDown", cluster="web", path="serial"}', value: 1 }
           - { labels: '{alertname="ClusterPortalPathLossy", cluster="web", path="lan"}', value: 1 }
-          - { labels: '{alertname="ClusterPortalFenceDeviceDown", cluster="web", node="a", device="ipmi"}', value: 1 }
-          - { labels: '{alertname="ClusterPortalNodeWarning", cluster="web", node="a", code="no-ip-vs"}', value: 1 }
 
   - name: a hung loop, a late one, and an agent that has gone
     interval: 1m
@@ -259,22 +131,3 @@ tests:
         exp_samples:
           - { labels: '{alertname="ClusterPortalAgentStalled", cluster="web", node="a"}', value: 1 }
           - { labels: '{alertname="ClusterPortalAgentLate", cluster="web", node="b"}', value: 1 }
-
-  - name: the active director decides whether a service is down
-    interval: 1m
-    input_series:
-      - *portal
-      - { series: 'clusterportal_vip_held{cluster="web", node="a", vip="192.0.2.1"}', values: 1x30 }
-      - { series: 'clusterportal_service_usable_servers{cluster="web", node="a", service="http"}', values: 1x4 0x25 }
-      - { series: 'clusterportal_service_usable_servers{cluster="web", node="b", service="http"}', values: 0x4 1x25 }
-      - { series: 'clusterportal_real_server_up{cluster="web", node="a", service="http", server="r1"}', values: 1x4 0x25 }
-      - { series: 'clusterportal_real_server_certificate_expiry_timestamp_seconds{cluster="web", node="a", service="http", server="r1"}', values: 86400x30 }
-      - { series: 'clusterportal_real_server_certificate_expiry_timestamp_seconds{cluster="web", node="a", service="http", server="r2"}', values: 8640000x30 }
-    promql_expr_test:
-      - { expr: *firing, eval_time: 4m, exp_samples: [] }
-      - expr: *firing
-        eval_time: 16m
-        exp_samples:
-          - { labels: '{alertname="ClusterPortalServiceDown", cluster="web", service="http"}', value: 1 }
-          - { labels: '{alertname="ClusterPortalRealServerDown", cluster="web", service="http", server="r1"}', value: 1 }
-          - { labels: '{alertname="ClusterPortalCertificateExpiring", cluster="web", service="http", server="r1"}', value: 1 }

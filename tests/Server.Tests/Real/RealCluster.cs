@@ -267,7 +267,11 @@ public sealed class RealCluster : IAsyncDisposable
         Groups =
         [
             new Group { Name = "vip", Resources = [new IpResource { Name = "ip", Address = AgentCluster.Vip.ToString() }, new DirectorResource { Name = "table" }], Preferences = [new NodePreference("a", 100)] },
-            new Group { Name = "job", Resources = [Job.Resource], Preferences = [new NodePreference("a", 100), new NodePreference("b", 50)], PreferredOnly = true },
+            new Group
+            {
+                Name = "job", Resources = [Job.Resource], Preferences = [new NodePreference("a", 100), new NodePreference("b", 50)],
+                PreferredOnly = true, AcceptManualFailover = true,
+            },
         ],
         VirtualServices =
         [

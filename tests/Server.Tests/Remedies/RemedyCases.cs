@@ -184,7 +184,7 @@ internal static class RemedyCases
         ("a database's own settings", [NotSynchronous, LastCopy]),
         ("the portal's tokens, certificate and PostgreSQL", [PortalUpkeep]),
         ("the recipients of alerts", [NodeWarning.AlertUndelivered]),
-        ("the releases of its agents", [AgentTooOld]),
+        ("the releases of its agents", [AgentTooOld, ManualFailover]),
         ("a cloud", [NotAttached, AttachUnknown, ProbePortClosed]),
         ("the host code that reads DRBD and warns of it",
             [NodeWarning.ReplicaFrozen, NodeWarning.ReplicaLost, NodeWarning.ReplicaSplit, NodeWarning.ReplicaDegraded]),

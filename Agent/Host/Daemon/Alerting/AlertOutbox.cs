@@ -73,11 +73,12 @@ internal static class AlertOutbox
         return kept.Count == record.Messages.Count ? record : record with { Messages = kept };
     }
 
-    /// <summary>For each recipient that messages do not reach, the last one that was tried.</summary>
-    public static IEnumerable<AlertDelivery> Undelivered(this AlertRecord record) => record.Messages
-        .Where(one => one.State == AlertDelivery.Delivered || one.Error is not null)
-        .GroupBy(one => one.RecipientKey, StringComparer.Ordinal)
-        .Select(tried => tried.Last().AsDelivery()).Where(last => last.KeepsFailing());
+    /// <summary>For each recipient: the last message that has kept failing, unless a later one has arrived.</summary>
+    public static IEnumerable<AlertDelivery> Undelivered(this AlertRecord record) =>
+        from ofOne in record.Messages.Reverse().GroupBy(one => one.RecipientKey, StringComparer.Ordinal)
+        let unanswered = ofOne.TakeWhile(one => one.State != AlertDelivery.Delivered).Where(one => one.Error is not null)
+        from failing in unanswered.Select(one => one.AsDelivery()).Where(one => one.KeepsFailing()).Take(1)
+        select failing;
 
     private static bool IsPending(QueuedAlert message) => message.State == AlertDelivery.Pending;
 

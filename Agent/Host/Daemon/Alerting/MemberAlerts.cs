@@ -52,14 +52,15 @@ internal sealed class MemberAlerts(UntoldMoves moves)
     public List<Notice> Firing(string cluster, AlertRecord record) =>
         [.. record.Open.Where(alert => !alert.Silenced).Select(alert => _notices.Firing(cluster, alert))];
 
-    /// <summary>0.7.0 stored only the keys of the problems that it had told, without those that follow from them.</summary>
+    /// <summary>0.7.0 stored only the keys of the problems that it had told, with planned work, and without their effects.</summary>
     private static List<ClusterAlert> OfKeys(IReadOnlyList<string> keys, ClusterStatus status)
     {
         var lasting = AlertConditions.Of(status, status.At, AlertTimers.UsualSilenceSeconds)
             .Where(alert => keys.Contains(alert.Key, StringComparer.Ordinal) || keys.Contains(alert.Incident(), StringComparer.Ordinal))
             .DistinctBy(AlertTimers.Key).Select(alert => alert with { OpenedAt = status.At }).ToList();
         var ended = keys.Except([Notice.Critical, .. lasting.Select(alert => alert.Key)], StringComparer.Ordinal);
-        return [.. lasting, .. ended.Select(key => OfKey(key, status.At))];
+        var alerts = ended.Select(key => OfKey(key, status.At));
+        return [.. lasting, .. alerts.Where(alert => alert.Kind is not (ProblemCode.NodeStandby or ProblemCode.NodeMaintenance))];
     }
 
     private static ClusterAlert OfKey(string key, DateTimeOffset now)

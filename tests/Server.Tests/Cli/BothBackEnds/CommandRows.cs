@@ -21,7 +21,8 @@ internal static class CommandRows
     private static CommandRow[] Healthy() =>
     [
         Read("status --check", 0, @"^verdict Healthy.*\ncluster real, revision 1\n(node . online, agent \S+\n){3}"
-            + @"group vip started on a, VIP 10.88.0.50\ngroup job started on a\nclients 10.88.0.50 served: .*\nrisk job .*\n(note .*\n)*$"),
+            + @"group vip started on a, VIP 10.88.0.50\ngroup job started on a\nclients 10.88.0.50 reachable: .*\n"
+            + @"risk job .*\n(note .*\n)*$"),
         Read("status --nagios", 0, "^CLUSTER OK: Healthy"),
         // A portal has the details of the other nodes too.
         Read("status --details", 0, @"\ndetails of a\n(.*\n)*lease DURATION left\n") with { Compared = @"^details of a\n(.+\n)+" },

@@ -40,7 +40,7 @@
   vars:
     clusterportal_health: >-
       status=$(clusterportal-agent status) || exit; printf '%s\n' "$status";
-      if printf '%s\n' "$status" | grep -qiE '^problem +(critical|warning)'; then exit 9; fi
+      if printf '%s\n' "$status" | grep -vF '[manual-failover]' | grep -qiE '^problem +(critical|warning)'; then exit 9; fi
   when:
     - inventory_hostname == clusterportal_first and not ansible_check_mode
     - clusterportal_members is subset(clusterportal_present) and clusterportal_without | length == 0
