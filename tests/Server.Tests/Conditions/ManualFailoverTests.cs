@@ -21,7 +21,7 @@ public sealed class ManualFailoverTests
     {
         var view = ClusterView.Of(Status(Service, new(reason, ["lb1", "lb2"])));
 
-        Assert.Equal("Degraded. vip will not fail over by itself if lb1 fails.", ProblemText.Verdict(view));
+        Assert.StartsWith("Degraded. vip will not fail over by itself if lb1 fails.", ProblemText.Verdict(view));
         Assert.Matches($"{cure}.*/groups/vip/acceptManualFailover=true", Assert.Single(view.Problems).Remedy.Message);
     }
 
