@@ -64,6 +64,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private List<FailoverStory> Stories { get; init; } = [];
 
+    private ClusterAlerts ShownAlerts => UsesDefaultRecipients ? Alerts with { DefaultRecipients = DefaultRecipients } : Alerts;
+
     private bool UsesDefaultRecipients => DefaultRecipients.Count > 0 && Head.Topology.Alerts is { Mail.Count: 0, Webhooks.Count: 0 };
 
     public ClusterPicture WithHead(ClusterHead head) =>
@@ -148,9 +150,9 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         RevisionHash = Head.Revision.Hash,
         StagedFrom = Head.Trial?.Base.Number < Head.Revision.Number ? Head.Trial.Base.Number : null,
         UnknownRevisions = [.. Head.Unknown.Values.OrderBy(u => u.Node, StringComparer.Ordinal)],
-        Alerts = UsesDefaultRecipients ? Alerts with { DefaultRecipients = DefaultRecipients } : Alerts,
+        Alerts = ShownAlerts,
         Readiness = Readiness,
-        Upkeep = Upkeep.Count > 0 ? Upkeep : null,
+        Upkeep = Upkeep.Concat(UnreachedRecipients.Of(Head.Topology, ShownAlerts)).ToList() is [_, ..] upkeep ? upkeep : null,
         Topology = Shown,
         Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))],
         Probes = Probes() is [_, ..] probes ? probes : null,

@@ -57,7 +57,7 @@ internal sealed class FileReview
     [
         .. _all.Except(_read).Select(own => Unread(own.Node, ErrorIn(own))),
         .. _selfChecks.Objections,
-        .. Lines(_open, (d, place) => $"{d.Node}: {place} differs from the topology in {d.Setting}. The topology would apply."),
+        .. Lines(_open, Differs),
     ];
 
     public static Sentence Unread(string node, Sentence why) => $"The files of {node} were not compared with the topology. {why}";
@@ -66,6 +66,11 @@ internal sealed class FileReview
     public bool Changes(string node) =>
         _carried.Exists(found => found.Node == node && found.Setting != Mail
             && !found.Setting.EndsWith("/preferences", StringComparison.Ordinal));
+
+    private static Sentence Differs(FileDifference one, string place) => one.Shown is var (inFiles, inTopology)
+        ? (Sentence)($"{one.Node}: {place} differs from the topology in {one.Setting}. "
+            + $"The file has {inFiles}, but the topology's {inTopology} would apply.")
+        : $"{one.Node}: {place} differs from the topology in {one.Setting}. The topology would apply.";
 
     private static Sentence ErrorIn(NodeFiles own) => own.Report.Lines.FirstOrDefault(l => l.Outcome == ImportOutcome.Error) is { } line
         ? $"{own.PlaceOf(line)}: {line.Said}"

@@ -111,7 +111,7 @@ internal static class NodeSettings
         if (JsonNode.DeepEquals(files, declared))
             return [];
         if (Parts(files) is not { } own || Parts(declared) is not { } other)
-            return [new(node, setting, files?.ToString())];
+            return [new(node, setting, files?.ToString()) { Shown = Shown(files, declared) }];
         var found = own.Keys.Union(other.Keys, StringComparer.Ordinal)
             .SelectMany(key => Compare(node, $"{setting}/{key}", own.GetValueOrDefault(key), other.GetValueOrDefault(key)));
         return files is JsonArray && setting.EndsWith("/resources", StringComparison.Ordinal) && Order(own, other) != Order(other, own)
@@ -120,6 +120,13 @@ internal static class NodeSettings
 
         static string Order(OrderedDictionary<string, JsonNode?> of, OrderedDictionary<string, JsonNode?> shared) =>
             string.Join(' ', of.Where(r => shared.ContainsKey(r.Key)).Select(r => (string?)r.Value!["kind"] == "ip" ? "ip" : r.Key));
+    }
+
+    private static (string, string)? Shown(JsonNode? files, JsonNode? declared)
+    {
+        return IsPlain(files) && IsPlain(declared) ? ($"{files}", $"{declared}") : null;
+
+        static bool IsPlain(JsonNode? value) => value?.GetValueKind() is JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False;
     }
 
     private static OrderedDictionary<string, JsonNode?>? Parts(JsonNode? json) => json switch

@@ -69,7 +69,7 @@ internal static class PortalRules
         }
     }
 
-    /// <summary>These are no faults of the cluster. As warnings they would change its verdict, and fail scripts that check it.</summary>
+    /// <summary>What only ends soon is no fault of the cluster. As a warning it would fail the scripts that check the verdict.</summary>
     public static IEnumerable<Finding> Upkeep(ClusterView view)
     {
         foreach (var item in view.Status.Upkeep ?? [])
@@ -79,6 +79,8 @@ internal static class PortalRules
                 yield return Of(item, $"API token {item.Name} is in use, but valid only until {end} UTC.", ProblemRemedies.ReplaceToken);
             if (item.Kind == UpkeepItem.Certificate)
                 yield return Of(item, $"The portal's certificate is valid only until {end} UTC.", ProblemRemedies.RenewPortalCertificate);
+            if (item.Kind == UpkeepItem.Recipient)
+                yield return Unreached(item.Name);
             if (item.Kind == UpkeepItem.Database)
             {
                 yield return Of(item, $"PostgreSQL {item.Name} is installed, but the portal's database still needs an older version.",
@@ -101,6 +103,13 @@ internal static class PortalRules
         var version = view.Status.SeenFrom is null ? node.RefusedVersion : view.ReportOf(node.Name)?.AgentVersion;
         return PreviousRelease.IsNewerThan(version) ? version : null;
     }
+
+    private static Finding Unreached(string recipientAndError) =>
+        new(NodeWarning.AlertUndelivered, Warning, SubjectKind.Cluster, "", $"Alerts do not reach {recipientAndError}",
+            WarningDescriptors.Of(NodeWarning.AlertUndelivered).Remedy)
+        {
+            Item = recipientAndError.Split(": ", 2)[0],
+        };
 
     private static Finding Unanswered(string node, string asker) => new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node,
         $"{node} is a member of the cluster, but does not send its status to {asker}.", ProblemRemedies.AskThere(node));

@@ -20,8 +20,7 @@ internal sealed class ProblemList
 
     public static IReadOnlyList<ClusterProblem> Of(ClusterView view)
     {
-        List<Finding> ofPortal = [.. PortalRules.TooOldAgents(view), .. PortalRules.Upkeep(view), .. DeliveryRules.Of(view.Status)];
-        var entries = ServedRules.After(view, [.. Findings(view), .. ofPortal])
+        var entries = ServedRules.After(view, [.. Findings(view), .. PortalRules.TooOldAgents(view), .. PortalRules.Upkeep(view)])
             .DistinctBy(finding => finding.Key, StringComparer.Ordinal).Select(f => new Entry(f)).ToList();
         var list = new ProblemList(entries);
         entries.ForEach(list.Link);

@@ -58,6 +58,25 @@ public sealed class AlertPaceTests(PortalFixture portal)
     }
 
     [Fact]
+    [Trait("Suite", "extended")]
+    public async Task A_webhook_that_refuses_is_a_problem_of_its_cluster_until_a_message_arrives()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        receiver.Answer = (404, "");
+        var topology = Samples.Topology(Samples.Name()) with { Alerts = new() { Webhooks = [receiver.Url] } };
+        await portal.CreateAsync(topology);
+        using var admin = portal.Admin();
+
+        (await admin.PostAsync($"/api/v1/clusters/{topology.Name}/alerts/test", content: null)).EnsureSuccessStatusCode();
+        await portal.UntilAsync(topology.Name, IsUnreached);
+
+        receiver.Answer = (200, "");
+        await portal.UntilAsync(topology.Name, status => !IsUnreached(status));
+
+        static bool IsUnreached(ClusterStatus status) => status.Problems!.Any(problem => problem.Code == NodeWarning.AlertUndelivered);
+    }
+
+    [Fact]
     public void After_ten_minutes_it_is_news_again()
     {
         var record = Queued(Story[..2]).Queue([new(Webhook: null)], [Story[2]], "", Pictures.Now.AddMinutes(10));

@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -36,6 +37,7 @@ public sealed class UndeliveredTests
     {
         var status = Availability.PlayedCluster.Served;
         var alerts = new Shared.Topology.Alerts { Webhooks = [.. Enumerable.Range(0, webhooks).Select(n => $"https://chat.example/{n}")] };
-        return ClusterView.Of(status with { Topology = status.Topology with { Alerts = alerts }, Alerts = new([], newestFirst) });
+        var unreached = UnreachedRecipients.Of(status.Topology with { Alerts = alerts }, new([], newestFirst));
+        return ClusterView.Of(status with { Upkeep = [.. unreached] });
     }
 }

@@ -95,7 +95,7 @@ public sealed class RealDowntimeTests(ITestOutputHelper output)
             Monitor = [server, "monitor"],
             MonitorIntervalMs = 4_000,
         };
-        await StartAsync(cluster, new() { Name = "vip", Resources = [Vip, web] });
+        await StartAsync(cluster, new() { Name = "vip", Resources = [Vip, web], AcceptManualFailover = true });
         using var client = new PortClient(cluster.Network);
         client.TakeLoss();
 

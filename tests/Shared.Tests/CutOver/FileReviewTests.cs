@@ -5,8 +5,8 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Tests.CutOver;
 
-/// <summary>A watched keepalived mails its recipients itself. After the take-over, the cluster must.</summary>
-public sealed class MailCarryOverTests
+/// <summary>A take-over compares a pair's files with the topology. A watched keepalived mails its recipients itself until then.</summary>
+public sealed class FileReviewTests
 {
     private static readonly string[] Machines = ["lb1", "lb2"];
 
@@ -30,6 +30,17 @@ public sealed class MailCarryOverTests
 
         Assert.Empty(review.Objections);
         Assert.Null(review.Merged);
+    }
+
+    [Fact]
+    public void A_number_that_differs_is_named_with_both_values()
+    {
+        var group = Imported().Groups[0];
+        var edited = Imported() with { Groups = [group with { Resources = [(IpResource)group.Resources[0] with { PrefixLength = 25 }] }] };
+
+        var objection = Review(edited, earlier: edited).Objections.First();
+
+        Assert.EndsWith("prefixLength. The file has 24, but the topology's 25 would apply.", objection.ToString());
     }
 
     private static ClusterTopology Imported() =>
