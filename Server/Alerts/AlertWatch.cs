@@ -195,7 +195,7 @@ public sealed partial class AlertWatch(
         var isStart = news.ToLookup(e => e.Kind == EventKind.GroupStarted);
         var moves = cluster.History.Arrivals(isStart[true]).Where(arrival => !AlertingEvents.IsToldByPause(arrival, history))
             .Select(arrival => arrival.AsMove())
-            .Concat(cluster.History.Watched.EndedBy(events.Select(e => e.Id).ToHashSet())).ToList();
+            .Concat(cluster.History.Moves.WatchedMovesEndedBy(events.Select(e => e.Id).ToHashSet())).ToList();
         return silencing.CoversCluster || isDeploying ? [] :
         [
             .. words.AllInBothLanguages(own => new FailoverNotices(own).Of(moves, status, silencing)),

@@ -38,7 +38,10 @@ public static class AlertingEvents
         if (e.Kind != EventKind.NetworkPaused)
             return false;
         var opened = history.Where(other => other.Kind == EventKind.AlertOpened).Where(new NetworkPause(e).Includes);
-        return opened.Any(alert => MayStandForPause(alert.Said("reason")));
+        var kinds = opened.Select(alert => alert.Said("reason"));
+
+        // In a pair, the agents cannot tell a pause from the loss of one node's link.
+        return kinds.Any(kind => MayStandForPause(kind) || kind == ProblemCode.NodeLost);
     }
 
     internal static bool MayStandForPause(string? alertKind) =>

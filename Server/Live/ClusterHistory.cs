@@ -24,9 +24,7 @@ internal sealed record ClusterHistory
 
     public OutageRecord Record { get; private init; }
 
-    public MoveDowntimes Downtimes => new(Record, StoredMoves);
-
-    public WatchedMoves Watched => new(Record, Facts.Events);
+    public MoveFacts Moves => new(Record, Events.Events, StoredMoves);
 
     private IReadOnlyList<AvailabilitySpan> StoredMoves { get; init; } = [];
 
@@ -55,14 +53,10 @@ internal sealed record ClusterHistory
     public ClusterHistory WithoutEvents() => Empty(Record.Topology) with { StoredMoves = StoredMoves };
 
     /// <summary>Newest first.</summary>
-    public List<FailoverStory> Failovers(int most, DateTimeOffset now)
-    {
-        var own = FailoverStories.Tell(Events.Events, Record.Topology, Downtimes, Microseconds.Since1970(now)).Take(most).ToList();
-        var watched = Watched.All().ToList();
-        return watched.Count == 0 ? own : [.. own.Concat(watched).OrderByDescending(story => story.StartedAt).Take(most)];
-    }
+    public List<FailoverStory> Failovers(int most, DateTimeOffset now) =>
+        FailoverStories.Tell(Events.Events, Record.Topology, Moves, Microseconds.Since1970(now), most);
 
     /// <summary>The moves that these starts have ended, oldest first.</summary>
     public List<Arrival> Arrivals(IEnumerable<ClusterEvent> starts) =>
-        [.. Arrival.Of([.. starts], Events.Events, Record.Topology, Downtimes)];
+        [.. Arrival.Of([.. starts], Events.Events, Record.Topology, Moves)];
 }

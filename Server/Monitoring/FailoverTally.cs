@@ -18,7 +18,8 @@ public sealed class FailoverTally
         : null;
 
     /// <summary>The group has come up on another node.</summary>
-    public static bool HasMoved(FailoverStory story) => story is { Cause: OrderCause.Watched } || TakeOver(story) is not null;
+    public static bool HasMoved(FailoverStory story) =>
+        TakeOver(story) is not null || (story is { Phases: [], Finished: true, From: { } from, To: { } to } && from != to);
 
     public long Count(ClusterStatus status)
     {
@@ -42,7 +43,7 @@ public sealed class FailoverTally
         }
     }
 
-    /// <summary>A move of watched software has no events, so it stands for its own end.</summary>
+    /// <summary>A move that only the facts tell has no events, so it stands for its own end.</summary>
     private static (long Id, long Order) EndOf(FailoverStory story) =>
         TakeOver(story) is { Event: var started } ? (started.Id, started.Order) : (story.Id, Microseconds.Since1970(story.StartedAt));
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 
 namespace ClusterPortal.Shared.Alerting;
@@ -16,7 +17,12 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
     public void Dispose() => _client.Dispose();
 
     /// <exception cref="AlertException">Nobody took it.</exception>
-    public async Task SendAsync(string url, Alert alert, CancellationToken cancellationToken)
+    public Task SendAsync(string url, Alert alert, CancellationToken cancellationToken) =>
+        SendAsync(url, alert, confirm: null, cancellationToken);
+
+    /// <param name="confirm">Runs between connecting and sending. If it throws, nothing is sent.</param>
+    /// <exception cref="AlertException">Nobody took it.</exception>
+    public async Task SendAsync(string url, Alert alert, Func<CancellationToken, Task>? confirm, CancellationToken cancellationToken)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(Timeout);
@@ -28,7 +34,10 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
             if (webhook.Robot is { } robot && !_pace.TryTake(robot, now))
                 throw new AlertException($"held back: a chat robot gets at most {RobotPace.MostInAMinute} messages a minute");
             using var request = new HttpRequestMessage(HttpMethod.Post, webhook.Url(now));
-            request.Content = new StringContent(webhook.Body(alert, now).ToJsonString(), Encoding.UTF8, "application/json");
+            request.Content = new ConfirmedJson(webhook.Body(alert, now).ToJsonString(), confirm);
+
+            // Only a new connection shows that the recipient can be reached now.
+            request.Headers.ConnectionClose = confirm is not null;
             using var answer = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, patience.Token);
             await using var body = await answer.Content.ReadAsStreamAsync(patience.Token);
             var (start, status) = (new byte[LongestAnswer], (int)answer.StatusCode);
@@ -47,6 +56,18 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
             throw new AlertException(e is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse }
                 ? "the answer is not HTTP"
                 : e.GetBaseException().Message, e);
+        }
+    }
+
+    /// <summary>HttpClient asks for the body once it is connected, and sends the headers only together with it.</summary>
+    private sealed class ConfirmedJson(string json, Func<CancellationToken, Task>? confirm)
+        : StringContent(json, Encoding.UTF8, "application/json")
+    {
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
+        {
+            if (confirm is not null)
+                await confirm(cancellationToken);
+            await base.SerializeToStreamAsync(stream, context, cancellationToken);
         }
     }
 }

@@ -66,7 +66,7 @@ public sealed record OutageCause(string Code, string Message)
     public const string Failover = "failover";
     public const string Probe = "probe";
 
-    /// <value>Why the group moved or restarted, as in <see cref="FailoverStory.Cause"/>; null if it did neither.</value>
+    /// <value>Why the group moved or restarted, as in <see cref="FailoverStory.Cause"/>, or drill; null if it did neither.</value>
     public string? MoveCause { get; init; }
 
     public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }

@@ -22,6 +22,9 @@ public sealed record WatchReport
 
     public KeyedMessage? KeyedFault { get => KeyedText.Of(Fault); init => Fault = KeyedText.Link(Fault, value); }
 
+    /// <value>True if a hand-back has returned the node to that software. Agents before 0.8.0 do not tell.</value>
+    public bool? HandedBack { get; init; }
+
     /// <value>The settings in keepalived's files that must be the same on all nodes; at most 100.</value>
     public IReadOnlyList<FileSetting> Settings { get; init; } = [];
 }

@@ -7,6 +7,10 @@ namespace ClusterPortal.Shared.CutOver;
 /// <param name="IsUnknown">It may well take over, but nothing shows that.</param>
 public sealed record WatchFault(Sentence Reason, bool IsUnknown = false);
 
+/// <summary>The last result of a script that keepalived tracks, under the names that the import would give.</summary>
+/// <param name="Succeeds">Null: the log does not tell.</param>
+public sealed record ScriptResult(string Group, string Name, bool? Succeeds);
+
 /// <summary>What the kernel shows without keepalived's help.</summary>
 /// <param name="Addresses">Those that are set.</param>
 /// <param name="UpLinks">The interfaces that are up and have a carrier.</param>
@@ -29,6 +33,9 @@ public sealed class VrrpHealth(VrrpLog log, IReadOnlyList<TrackedInstance>? inst
             return masters.Concat(groups.OfType<string>()).Distinct(StringComparer.Ordinal).Select(ImportedNames.Plain);
         }
     }
+
+    public IEnumerable<ScriptResult> Scripts => Declared.SelectMany(instance => instance.Scripts, (instance, script) => new ScriptResult(
+        ImportedNames.Plain(instance.SyncGroup ?? instance.Name), ImportedNames.Plain(script.Name), log.Succeeds(script.Name))).Distinct();
 
     private IReadOnlyList<TrackedInstance> Declared => instances ?? [];
 

@@ -14,6 +14,15 @@ public sealed record Fact(SignalKey Key, SignalValue Former, SignalValue Value, 
     /// <value>A node has begun to run the group.</value>
     public bool IsArrival => Key.Signal == Signal.Holds && Value == SignalValue.Good && Former != SignalValue.Good;
 
+    /// <value>A portal has told it of watched software.</value>
+    public bool IsWatched => Said(FactEvent.Watched) is not null;
+
+    /// <value>A VIP has come to a watched node, or has left it.</value>
+    public bool MovesWatchedVip => IsWatched && Key.Signal == Signal.Holds && Former != Value;
+
+    /// <value>The node that it is about has told it.</value>
+    public bool IsOwn => Source?.Node == Key.Node;
+
     /// <summary>The signal still had this value at that moment.</summary>
     public static Fact Confirmation(SignalKey key, SignalValue value, ClockReading at) => new(key, value, value, at, at);
 

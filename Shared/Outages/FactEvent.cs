@@ -14,6 +14,9 @@ public static class FactEvent
 
     public const string Detail = "detail";
 
+    /// <summary>The particular that marks a fact as told of watched software.</summary>
+    public const string Watched = "watched";
+
     /// <summary>With the longest names, their list stays below the 2,000 characters that the portal takes.</summary>
     public const int MostSubjects = 24;
 

@@ -11,5 +11,5 @@ public static class MoveCauses
             or EventKind.NodeStoodStill;
 
     public static bool IsPlanned(string? cause) => cause is OrderCause.Move or OrderCause.Standby or OrderCause.Failback
-        or OrderCause.Constraint or OrderCause.Topology or OperationKind.Restart;
+        or OrderCause.Constraint or OrderCause.Topology or OperationKind.Restart or OperationKind.Drill;
 }

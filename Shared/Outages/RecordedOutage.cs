@@ -1,5 +1,4 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Outages;
 
@@ -26,24 +25,6 @@ public sealed record RecordedOutage(DateTimeOffset From, DowntimeRange Downtime)
 
     /// <value>The <see cref="NodeEvent.Order"/> of its oldest event, which identifies it among the subject's.</value>
     public long FirstOrder => Events.Min(e => e.Order);
-
-    /// <summary>The outage as a group's failover, with its downtime once it has ended.</summary>
-    /// <param name="to">Null: the group has not started anywhere yet.</param>
-    public FailoverStory AsFailover(Group group, long id, string? to, string cause)
-    {
-        var story = new FailoverStory
-        {
-            Id = id,
-            Group = group.Name,
-            Addresses = [.. group.Resources.OfType<IpResource>().Select(vip => vip.Address)],
-            From = FormerHolder,
-            To = to,
-            Cause = cause,
-            StartedAt = From,
-            Finished = !Lasts,
-        };
-        return Lasts ? story : Downtime.AddTo(story);
-    }
 
     public DowntimeRange DowntimeUntil(DateTimeOffset now)
     {

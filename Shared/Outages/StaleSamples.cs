@@ -10,12 +10,13 @@ internal static class StaleSamples
     public static List<SignalSample> Remove(List<SignalSample> samples)
     {
         var ofNodes = samples.Where(sample => sample.Key.Signal == Signal.Holds).GroupBy(sample => sample.Key);
-        var stale = ofNodes.SelectMany(ofNode => Overtaken(ofNode).Concat(Contradicted(ofNode)).Concat(Premature(ofNode)))
+        var stale = ofNodes.SelectMany(ofNode => Overtaken(ofNode).Concat(Contradicted(ofNode)).Concat(Premature(ofNode))
+            .Concat(Backdated(ofNode)))
             .ToHashSet(ReferenceEqualityComparer.Instance);
         return stale.Count == 0 ? samples : samples.FindAll(sample => !stale.Contains(sample));
     }
 
-    private static bool IsOwn(SignalSample sample) => sample.Change.Fact.Source?.Node == sample.Key.Node;
+    private static bool IsOwn(SignalSample sample) => sample.Change.Fact.IsOwn;
 
     /// <summary>The beginnings of the node's own brackets that contain the end of another of its changes.</summary>
     private static IEnumerable<SignalSample> Overtaken(IEnumerable<SignalSample> ofNode)
@@ -46,6 +47,17 @@ internal static class StaleSamples
         Witnessed(ofNode).Where(one => one.Next is { IsLast: true, Value: SignalValue.Good })
             .Where(one => one.Next.At.Place - one.Sample.At.Place <= LargestClockErrorUs)
             .Select(one => one.Sample).Where(sample => sample is { IsLast: false, Value: SignalValue.Bad });
+
+    /// <summary>A peer that hears a node only one way learns of its start, but dates that with their last exchange, which was before.</summary>
+    private static IEnumerable<SignalSample> Backdated(IEnumerable<SignalSample> ofNode)
+    {
+        var arrivals = ofNode.Where(sample => IsOwn(sample) && sample is { IsLast: false, Change.Fact.IsArrival: true }).ToList();
+        return from sample in ofNode
+               where !IsOwn(sample) && sample.Change.Fact is { Former: SignalValue.Good, Value: SignalValue.Doubtful }
+               let bracket = sample.Change.Bracket
+               where arrivals.Exists(arrival => arrival.At.Place > bracket.From.Place && arrival.At.Place < bracket.To.Place)
+               select sample;
+    }
 
     /// <summary>Each sample that others have told, with the node's own samples around it. Those after its last one are left out.</summary>
     private static IEnumerable<(SignalSample? Previous, SignalSample Sample, SignalSample Next)> Witnessed(IEnumerable<SignalSample> ofNode)

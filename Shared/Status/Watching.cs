@@ -26,6 +26,9 @@ public static class Watching
     /// <summary>The machine has added itself, and has never had a heartbeat key or a secret.</summary>
     public static bool IsKeyless(this NodeReport report) => report.IsObserving() && report.KeyIds is [DigestKeyId];
 
+    /// <summary>Nobody awaits a take-over of this machine: it was enrolled to be watched, or has been handed back.</summary>
+    public static bool IsOnlyWatching(this NodeReport report) => report.IsKeyless() || report.CutOver?.Watch?.HandedBack == true;
+
     /// <summary>With the previous software's groups in the place of the agent's own.</summary>
     public static NodeReport WithWatchedGroups(this NodeReport report) =>
         report.CutOver?.Watch is { } watch ? report with { Groups = watch.Groups } : report;
@@ -37,6 +40,7 @@ public static class Watching
         Addresses = [],
         Table = new(),
         Checks = [],
+        Conditions = [],
         Observations = [],
         Traffic = null,
         Routes = null,

@@ -21,6 +21,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
     private static readonly TimeSpan SurveyInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
+    private readonly PortSignals _signals = new(state.Signals);
     private Worker? _worker;
     private bool _isLooking;
     private ClusterTopology? _surveyedIn;
@@ -60,7 +61,8 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
             if (_contact == Contact.Whole || _isLooking || _worker is null)
                 return;
             _isLooking = true;
-            _worker.Post(Look);
+            var workedAt = LeaseClock.Now - TimeToNotice(report, topology.Timing);
+            _worker.Post(() => Look(topology, workedAt));
         }
     }
 
@@ -86,6 +88,13 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
         return paths.Any(path => path.State is PathState.Down or PathState.ReceiveOnly) ? Contact.Partial : Contact.Whole;
     }
 
+    /// <summary>A peer is overdue after its first missed heartbeat, but a path or a peer is down only after a deadtime.</summary>
+    private TimeSpan TimeToNotice(NodeReport report, Timing timing)
+    {
+        var isOnlyOverdue = _contact == Contact.Alone && report.Peers.Any(peer => peer.Up);
+        return TimeSpan.FromMilliseconds((2 * timing.KeepaliveMs) + (isOnlyOverdue ? 0 : timing.DeadtimeMs));
+    }
+
     private bool IsSurveyDue(ClusterTopology topology) => LeaseClock.Now >= _surveyAt || !ReferenceEquals(topology, _surveyedIn);
 
     /// <summary>A router that does not answer is left out, unless it did before and the port may have just died.</summary>
@@ -93,6 +102,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
     {
         if (_obstacles.Count > 0)
             return; // a port has fallen silent since the survey was asked for
+        _signals.Retire(LeaseClock.Now);
         try
         {
             using var client = openClient();
@@ -107,14 +117,18 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
         }
     }
 
-    private void Look()
+    /// <param name="lastSample">When the previous look began. For the first: the last moment at which the ports are known to have worked.</param>
+    private void Look(ClusterTopology topology, Instant lastSample)
     {
+        var began = LeaseClock.Now;
         var contact = _contact;
         foreach (var port in _ports)
         {
             Probe(port, contact);
             TellLoop(port, isDead: port.IsDead && contact == Contact.Partial);
         }
+
+        _signals.Sample(_ports, topology, lastSample, LeaseClock.Now);
 
         // In this order, a quiet VIP still has its obstacle, so another look follows and ends the quiet.
         Publish(isAlone: _contact == Contact.Alone);
@@ -123,7 +137,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
         {
             _isLooking = _ports.Count > 0 && (_contact != Contact.Whole || _obstacles.Count > 0);
             if (_isLooking)
-                _worker!.PostAt(LeaseClock.Now + Pause, Look);
+                _worker!.PostAt(LeaseClock.Now + Pause, () => Look(topology, began));
         }
     }
 

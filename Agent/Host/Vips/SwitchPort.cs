@@ -25,6 +25,9 @@ internal sealed class SwitchPort(RouterLink link)
 
     public RouterLink Link => link;
 
+    /// <value>Its last probe got no answer.</value>
+    public bool IsSilent => _silentSince != Instant.Never;
+
     public bool IsDead => _silentSince <= LeaseClock.Now - Patience;
 
     /// <value>Its VIPs must not be announced, because frames may still leave, and would draw the peer's clients to a deaf node.</value>

@@ -31,7 +31,7 @@ public static class NodeStanding
     {
         var membership = report.Membership;
         if (report.IsObserving())
-            return (report.IsKeyless() ? "good" : "warn", "observing");
+            return (report.IsOnlyWatching() ? "good" : "warn", "observing");
         if (!membership.Quorate && !view.IsObserved) // a new witness has none until the take-over
             return ("bad", "no-quorum");
         if (membership.Maintenance)

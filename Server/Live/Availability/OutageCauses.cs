@@ -50,6 +50,13 @@ internal static class OutageCauses
         return new(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
     }
 
+    /// <summary>Adds why the group has moved.</summary>
+    public static OutageCause WithFault(OutageCause moved, FailoverStory story) => moved with
+    {
+        Message = story.ConditionError is { } fault ? Sentence.Text(Paragraph.Of([fault, moved.Message])) : moved.Message,
+        MoveCause = story.Cause,
+    };
+
     /// <summary>heartbeat and Pacemaker stop ldirectord before they remove the VIP. That empty table is no fault of its own.</summary>
     private static bool IsPartOfWatchedMove(RecordedOutage outage)
     {

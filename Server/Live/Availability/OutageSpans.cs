@@ -16,6 +16,8 @@ internal sealed class OutageSpans(ClusterHistory history, ClusterStatus status)
 
     private List<Arrival> Arrivals => field ??= history.Arrivals(history.Events.Events.Where(e => e.Kind == EventKind.GroupStarted));
 
+    private MoveFacts Moves => field ??= history.Moves;
+
     public static IEnumerable<SharedOutage> All(OutageRecord record)
     {
         foreach (var group in record.Topology.Groups.Select(EnabledResources.Of))
@@ -59,17 +61,19 @@ internal sealed class OutageSpans(ClusterHistory history, ClusterStatus status)
         var end = outage.Lasts || outage.From + length >= status.At ? status.At : outage.From + length;
         var story = move is { WasOnlyPaused: false } ? move.Story : null;
         var cause = OutageCauses.Of(outage, move, shared.Group.Name, history.Events.Events);
-        var watchedMove = cause.Code == OutageCause.Failover ? WatchedMoves.IdOf(outage) : null;
-        if (watchedMove is not null && history.Watched.CauseOf(outage) is { } fault)
-            cause = cause with { Message = Sentence.Text(Paragraph.Of([fault, cause.Message])) };
-        var span = new AvailabilitySpan(status.Cluster.Id, "", -Math.Max(1, outage.FirstOrder), ServedState.NotServed, end - length, end)
+        var untimed = story is null && cause.Code == OutageCause.Failover ? UntimedMove(shared) : null;
+        if (untimed is not null)
+            cause = OutageCauses.WithFault(cause, untimed);
+        if (move is not null && ClusterView.Of(status).DrillOf(move.Story) is not null)
+            cause = cause with { MoveCause = OperationKind.Drill };
+        var span = new AvailabilitySpan(status.Cluster.Id, "", AvailabilitySpan.IdOf(outage), ServedState.NotServed, end - length, end)
         {
             IsOpen = outage.Lasts,
             Cause = cause,
             IsMeasured = range.IsMeasured,
             DowntimeBound = range.HighMs is null ? DowntimeBounds.AtLeast : range.Bound,
             UnknownMs = (range.Ms ?? 0) - range.LowMs,
-            FailoverId = story?.Id ?? watchedMove,
+            FailoverId = story?.Id ?? untimed?.Id,
             Timeline = story is null ? null : story with { Finished = true, Candidates = CandidatesOf(story) },
         };
         return [.. shared.Subjects.Select(subject => span with { Subject = subject })];
@@ -86,6 +90,12 @@ internal sealed class OutageSpans(ClusterHistory history, ClusterStatus status)
         var moves = Arrivals.FindAll(one => one.Fact is { } fact && facts.Contains(fact) && one.Story.Cause != OrderCause.FirstStart);
         return moves.Find(one => !MoveCauses.IsPlanned(one.Story.Cause)) ?? moves.FirstOrDefault();
     }
+
+    /// <summary>The move that only the facts tell, as for watched software; null if the outage lasts.</summary>
+    private FailoverStory? UntimedMove(SharedOutage shared) =>
+        !shared.Outage.Lasts && RecordedFailover.Of(shared.Group, shared.Outage).FindLast(one => one.IsMove) is { } move
+            ? Moves.Tell(move)
+            : null;
 
     private IReadOnlyList<CandidateReport> CandidatesOf(FailoverStory story) =>
         status.Failovers.FirstOrDefault(one => one.Id == story.Id && one.Group == story.Group)?.Candidates ?? [];

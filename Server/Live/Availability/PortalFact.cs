@@ -1,5 +1,4 @@
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Outages;
 
@@ -33,7 +32,7 @@ internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue
         var fact = new Fact(Key, Former, Value, From is { } from ? At(from) : null, At(To));
         var data = FactEvent.Particulars([fact], reading).ToDictionary(StringComparer.Ordinal);
         if (IsWatched)
-            data[WatchedMoves.Mark] = "true";
+            data[FactEvent.Watched] = "true";
         if (Detail is not null)
             data[FactEvent.Detail] = Detail;
         if (Cause is not null)

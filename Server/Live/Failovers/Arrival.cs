@@ -6,9 +6,11 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Live.Failovers;
 
 /// <summary>A start of a group, with the move that it ended.</summary>
-/// <param name="Turn">How many earlier starts of this group were asked about with it.</param>
-internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Story)
+internal sealed record Arrival(ClusterEvent Started, FailoverStory Story)
 {
+    /// <value>How many earlier starts of this group were asked about with it.</value>
+    public int Turn { get; init; }
+
     /// <value>The fact that tells the same as the start; null: there is none.</value>
     public Fact? Fact { get; init; }
 
@@ -28,31 +30,36 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
 
     /// <summary>Oldest first. Clones do not move, and are left out.</summary>
     public static IEnumerable<Arrival> Of(
-        IReadOnlyList<ClusterEvent> starts, IReadOnlyList<ClusterEvent> events, ClusterTopology topology, MoveDowntimes downtimes)
+        IReadOnlyList<ClusterEvent> starts, IReadOnlyList<ClusterEvent> events, ClusterTopology topology, MoveFacts facts)
     {
         ClusterEvent[] history = [.. events.UnionBy(starts, e => e.Id).OrderBy(e => e.Order).ThenBy(e => e.Id)];
         var (presence, found) = (new Presence(history, topology), new List<Arrival>());
-        var asked = starts.ToLookup(e => e.Said("group"), e => e.Id, StringComparer.Ordinal);
+        var asked = starts.OrderBy(e => e.Order).ToLookup(e => e.Said("group"), StringComparer.Ordinal);
         foreach (var group in topology.Groups.Where(g => !g.OnEveryMember && asked.Contains(g.Name)))
         {
-            var scenes = Scene.Of(group, history, presence, topology)
-                .Where(scene => scene.Started is { } started && asked[group.Name].Contains(started.Id));
-            found.AddRange(scenes.Select((scene, turn) => Of(scene, scene.Started!, turn, downtimes)));
+            var scenes = Scene.Of(group, history, presence, topology).ToLookup(scene => scene.Started?.Id);
+            var arrivals = asked[group.Name].Select(started => Of(started, scenes[started.Id].FirstOrDefault(), facts)).OfType<Arrival>();
+            found.AddRange(arrivals.Select((arrival, turn) => arrival with { Turn = turn }));
         }
 
         return found.OrderBy(arrival => arrival.Started.Order);
     }
 
-    private static Arrival Of(Scene scene, ClusterEvent started, int turn, MoveDowntimes downtimes)
+    /// <summary>Null if neither the events nor the facts show a move that this start has ended.</summary>
+    private static Arrival? Of(ClusterEvent started, Scene? scene, MoveFacts facts)
     {
-        var story = FailoverStories.Tell(scene, downtimes, scene.History[^1].Order);
+        if (scene is null)
+            return facts.FailoverOf(started) is { IsMove: true } move ? new(started, facts.Tell(move)) { Fact = move.Arrival } : null;
+        if (facts.Refute(scene))
+            return null;
+        var story = FailoverStories.Tell(scene, facts, scene.History[^1].Order);
         var pause = NetworkPause.Of(scene);
-        return new(started, turn, story)
+        return new(started, story)
         {
             Pause = pause,
             WasOnlyPaused = scene.IsResumed && pause is not null,
             WasHeld = scene.Departure.IsHeld,
-            Fact = downtimes.ArrivalOf(scene),
+            Fact = facts.ArrivalOf(started),
             FailedCondition = story.ConditionFailureAmong(scene.BeforeBegin),
         };
     }

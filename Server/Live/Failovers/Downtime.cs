@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Live.Failovers;
 
-/// <summary>What a probe says about a move's downtime. <see cref="MoveDowntimes"/> has the figures.</summary>
+/// <summary>What a probe says about a move's downtime. <see cref="MoveFacts"/> has the figures.</summary>
 internal static class Downtime
 {
     /// <summary>A probe's gap, or 0 if a probe watched all of the move and lost nothing.</summary>

@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Topology;
@@ -5,8 +6,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Live.Failovers;
 
 /// <summary>
-/// Tells each move of a group from the events of all nodes, which may have arrived in any order. Pure: the same events,
-/// topology and time give the same stories, also after a restart of the portal.
+/// Gives the failovers of the facts their timelines, from the events of all nodes, which may have arrived in any order. Events alone tell
+/// only what no fact does yet, or any more. Pure: the same history and time give the same stories, also after a restart of the portal.
 /// </summary>
 internal static class FailoverStories
 {
@@ -18,28 +19,40 @@ internal static class FailoverStories
 
     /// <summary>Newest first.</summary>
     /// <param name="now">As <see cref="NodeEvent.Order"/>.</param>
-    public static IEnumerable<FailoverStory> Tell(
-        IReadOnlyList<ClusterEvent> events, ClusterTopology topology, MoveDowntimes downtimes, long now)
+    public static List<FailoverStory> Tell(
+        IReadOnlyList<ClusterEvent> events, ClusterTopology topology, MoveFacts facts, long now, int most)
     {
         ClusterEvent[] history = [.. events.OrderBy(e => e.Order).ThenBy(e => e.Id)];
         var presence = new Presence(history, topology);
-        return topology.Groups.Where(group => !group.OnEveryMember)
-            .SelectMany(group => Scene.Of(group, history, presence, topology))
-            .Where(scene => !IsNoMove(scene.Group, scene.Move) && !WasOnlyPaused(scene))
-            .OrderByDescending(scene => scene.First.Order)
-            .Select(scene => Tell(scene, downtimes, now));
+        var scenes = topology.Groups.Where(group => !group.OnEveryMember).SelectMany(group => Scene.Of(group, history, presence, topology))
+            .Select(scene => new Entry(scene, facts.FailoverOf(scene.Started))).ToList();
+        var moves = scenes.Where(entry => entry.Scene is { } scene && !IsNoMove(scene) && !WasOnlyPaused(scene) && !facts.Refute(scene));
+        return [.. moves.Concat(WithoutScene(facts, scenes)).OrderByDescending(entry => entry.Order).Take(most)
+            .Select(entry => entry.Scene is { } scene ? Tell(scene, facts, now) : facts.Tell(entry.Failover!))];
+    }
+
+    /// <summary>Watched software sends no events, and an agent's may be lost. The event of a start that is under way is still to come.</summary>
+    private static IEnumerable<Entry> WithoutScene(MoveFacts facts, List<Entry> scenes)
+    {
+        var told = scenes.Select(entry => entry.Failover?.Arrival).ToHashSet();
+        var starting = scenes.Where(entry => entry.Scene!.Started is null).Select(entry => (entry.Scene!.Group.Name, entry.Scene.Move.To));
+        var newest = facts.Moves.GroupBy(move => move.Group.Name, StringComparer.Ordinal).Select(ofGroup => ofGroup.Last());
+        told.UnionWith(newest.IntersectBy(starting, move => (move.Group.Name, move.To)).Select(move => move.Arrival));
+        return facts.Moves.Where(move => !told.Contains(move.Arrival)).Select(move => new Entry(Scene: null, move));
     }
 
     /// <summary>Stopped because it was declared so: nothing is to come.</summary>
-    private static bool IsNoMove(Group group, Move move) => group.Disabled && move.To is null;
+    private static bool IsNoMove(Scene scene) => scene.Group.Disabled && scene.Move.To is null;
 
     private static bool WasOnlyPaused(Scene scene) => scene.IsResumed && NetworkPause.Of(scene) is not null;
 
-    public static FailoverStory Tell(Scene scene, MoveDowntimes downtimes, long now)
+    public static FailoverStory Tell(Scene scene, MoveFacts facts, long now)
     {
-        var story = Standstill.Explain(downtimes.AddTo(Tell(scene, now), scene), scene.First.Order, scene.History);
+        if (facts.FailoverOf(scene.Started) is { From: { } from } failover && (from != scene.Move.From || facts.IsMisordered(scene)))
+            return facts.Tell(failover) with { Id = scene.First.Id };
+        var story = Standstill.Explain(facts.WithDowntime(Tell(scene, now), scene), scene.First.Order, scene.History);
         var awaitsFacts = story.DowntimeMs is null && Math.Abs(now - (scene.Started?.Order ?? 0)) < FactsMicroseconds
-            && scene.End == scene.History.Count && downtimes.MayFollow(scene);
+            && scene.End == scene.History.Count && facts.MayFollow(scene);
         return awaitsFacts ? story with { Finished = false } : story;
     }
 
@@ -73,5 +86,12 @@ internal static class FailoverStories
             return true;
         var announced = scene.Addresses.Count == 0 || phases.Any(p => p.Phase == "announce");
         return announced && (scene.GapStarted is null || scene.GapEnded is not null);
+    }
+
+    /// <summary>One row of the list, with at least one of its two sources.</summary>
+    private sealed record Entry(Scene? Scene, RecordedFailover? Failover)
+    {
+        /// <value>Facts are placed by all clocks together, so their order is right where that of the events is not.</value>
+        public long Order => Failover is null ? Scene!.First.Order : Microseconds.Since1970(Failover.StartedAt);
     }
 }

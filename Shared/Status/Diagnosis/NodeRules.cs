@@ -175,8 +175,16 @@ internal static class NodeRules
             ProblemRemedies.CheckPath)
         {
             Nodes = [.. down.Distinct(StringComparer.Ordinal)],
-            Suspects = view.Reports.Select(report => ClusterProblem.KeyOf(NodeWarning.PathUnusable, report.Node, down.Key)),
+            Suspects = view.Reports.Select(report => ClusterProblem.KeyOf(NodeWarning.PathUnusable, report.Node, down.Key))
+                .Concat(LostLinks(view)),
         };
+
+    /// <summary>A group's failure for a lost link names the node and the interface, so it stands for that link.</summary>
+    private static IEnumerable<string> LostLinks(ClusterView view) =>
+        from report in view.Reports
+        from failed in report.Groups
+        where KeyedText.Of(failed.Error)?.Key is "condition.no-carrier" or "condition.dead-port"
+        select ClusterProblem.KeyOf(ProblemCode.GroupFailed, failed.Group);
 
     /// <summary>
     /// The path should work between them, although nothing has ever arrived. Only between directors: topologies of earlier releases

@@ -50,13 +50,13 @@ public static class WatchRules
     }
 
     /// <summary>
-    /// A cluster that was enrolled to be watched is well while each VIP has one owner. Any other awaits its take-over, and a script may
-    /// wait for a good verdict before it removes the previous software.
+    /// A cluster that was enrolled to be watched, or handed back, is well while each VIP has one owner. Any other awaits its take-over,
+    /// and a script may wait for a good verdict before it removes the previous software.
     /// </summary>
     private static bool IsAsIntended(ClusterView view)
     {
         var vips = view.Groups.Where(group => group.IsWanted).SelectMany(group => group.Addresses).ToList();
-        var isSeenWhole = view.Reports.Count == view.Status.Nodes.Count && view.Reports.All(report => report.IsKeyless());
+        var isSeenWhole = view.Reports.Count == view.Status.Nodes.Count && view.Reports.All(report => report.IsOnlyWatching());
         return isSeenWhole && vips.Count > 0 && vips.TrueForAll(vip => view.HoldersOf(vip).Count() == 1);
     }
 

@@ -49,6 +49,15 @@ public sealed class WatchedClusterTests
     }
 
     [Fact]
+    public void A_cluster_is_well_again_once_all_its_nodes_are_handed_back()
+    {
+        var half = Told(Calm, "lb1", watch => watch with { HandedBack = true });
+
+        Assert.Equal("warn", ClusterView.Of(half).Verdict.Grade);
+        Assert.Equal("good", ClusterView.Of(Told(half, "lb2", watch => watch with { HandedBack = true })).Verdict.Grade);
+    }
+
+    [Fact]
     public void A_VIP_on_two_nodes_is_named_with_both_during_a_failover()
     {
         var verdict = ClusterView.Of(Changing(Watched("lb1", "lb2"), "lb2")).Verdict;
@@ -180,7 +189,7 @@ public sealed class WatchedClusterTests
         portal.Play(WithFailedScript(Watched("lb2"), "lb1"), looks: 30);
         portal.Play(Calm, looks: 20);
 
-        var moves = portal.History.Facts.Events.SelectMany(fact => portal.History.Watched.EndedBy(new HashSet<long> { fact.Id }));
+        var moves = portal.History.Facts.Events.SelectMany(fact => portal.History.Moves.WatchedMovesEndedBy(new HashSet<long> { fact.Id }));
         var notices = new FailoverNotices(new PlainWording()).Of(moves, Calm, new Silencing(ClusterView.Of(Calm), Pictures.Now));
 
         Assert.Equal([("lb2", "warning", "On lb1, keepalived's script haproxy fails."), ("lb1", "info", "failback")],

@@ -69,6 +69,20 @@ public sealed class WebhookTests(PortalFixture portal)
             sender.SendAsync(receiver.Url + path, new Alert(cluster, Pictures.Now, ["a line"]), CancellationToken.None);
     }
 
+    [Fact]
+    public async Task A_message_that_is_withdrawn_after_connecting_does_not_arrive()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        using var sender = new WebhookSender(TimeProvider.System);
+        var alert = new Alert("web", Pictures.Now, ["a line"]);
+
+        await Assert.ThrowsAsync<AlertException>(() =>
+            sender.SendAsync(receiver.Url, alert, _ => throw new AlertException("outdated"), CancellationToken.None));
+        await sender.SendAsync(receiver.Url, alert, _ => Task.CompletedTask, CancellationToken.None);
+
+        Assert.Single(receiver.Requests);
+    }
+
     /// <summary>The expected signatures were computed with Python's hmac module.</summary>
     [Fact]
     public async Task Robots_with_a_secret_get_a_signature()

@@ -130,12 +130,14 @@ public sealed class PauseTests
         Assert.Equal(EventKind.NodeStoodStill, MemberFailovers.Of([.. history.Events, .. history.Facts], topology)[0].Cause);
     }
 
-    [Fact]
-    public void A_pause_that_has_opened_an_alert_is_not_sent_again()
+    [Theory]
+    [InlineData(ProblemCode.NoQuorum)]
+    [InlineData(ProblemCode.NodeLost)]
+    public void A_pause_that_has_opened_an_alert_is_not_sent_again(string kind)
     {
         var events = WatchedHistory.Of(Paused("reboots", 30)).Events;
         var report = events.Single(e => e.Kind == EventKind.NetworkPaused);
-        var data = new Dictionary<string, string>(StringComparer.Ordinal) { ["reason"] = ProblemCode.NoQuorum };
+        var data = new Dictionary<string, string>(StringComparer.Ordinal) { ["reason"] = kind };
         var opened = report with { Kind = EventKind.AlertOpened, Order = report.Order - 15_000_000, Data = data };
 
         Assert.False(AlertingEvents.IsAlertedPause(report, events));

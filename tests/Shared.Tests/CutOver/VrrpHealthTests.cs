@@ -44,6 +44,13 @@ public sealed class VrrpHealthTests
         Assert.Equal(fault, FaultOf(Health(lines, Start + log)));
 
     [Theory]
+    [InlineData("VRRP_Script(check) succeeded", true)]
+    [InlineData("VRRP_Script(check) succeeded|VRRP_Script(check) timed_out", false)]
+    [InlineData("VRRP_Script(other) succeeded", null)]
+    public void Each_tracked_script_has_its_last_result(string log, bool? succeeds) =>
+        Assert.Equal([new ScriptResult("web", "check", succeeds)], Health(Weighted, Start + log).Scripts);
+
+    [Theory]
     [InlineData("", "", null)]
     [InlineData("track_interface {\neth1\n}", "", NoState)]
     [InlineData(Tracked, "", NoState)]

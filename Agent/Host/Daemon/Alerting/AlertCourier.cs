@@ -16,7 +16,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Alerting;
 /// Makes one attempt from this node, for whichever node sends the alerts. It takes the URL or the command only from its own topology.
 /// Safe from any thread.
 /// </summary>
-internal sealed class AlertCourier(StatePart state) : IDisposable
+internal sealed class AlertCourier(StatePart state, KeptAlerts kept) : IDisposable
 {
     public const string Verb = "send-alert";
 
@@ -26,6 +26,12 @@ internal sealed class AlertCourier(StatePart state) : IDisposable
     private static readonly TimeSpan LongestCommand = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LongestAnswer = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(3);
+
+    /// <summary>A connection that takes longer has lost its first packet.</summary>
+    private static readonly TimeSpan PromptConnection = TimeSpan.FromSeconds(1);
+
+    /// <summary>When its network is back, a node hears the others and has their record within this time.</summary>
+    private static readonly TimeSpan Rejoining = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _end = new();
@@ -88,11 +94,31 @@ internal sealed class AlertCourier(StatePart state) : IDisposable
         if (state.Topology() is not { } topology || Addressee.Of(topology, hasPortal: false).Find(IsMeant) is not { } to)
             return Task.FromException(new AlertException($"{state.Node} does not have that recipient"));
         var (alert, end) = (Alert.Of(topology.Name, message.At, message.Notices), _end.Token);
+        var confirm = ConfirmationOf(message);
         return to.Webhook is { } webhook
-            ? Task.Run(() => _webhooks.Value.SendAsync(webhook.Address, alert, end), end)
+            ? Task.Run(() => _webhooks.Value.SendAsync(webhook.Address, alert, confirm, end), end)
             : Threads.Call("alert command", () => RunCommand(topology, message, alert, end));
 
         bool IsMeant(Addressee one) => one.Key == message.RecipientKey;
+    }
+
+    /// <summary>
+    /// A node that was cut off has taken the others for lost, and reaches the recipient just as that ends. The others' record then
+    /// replaces its own, and its message must not arrive.
+    /// </summary>
+    private Func<CancellationToken, Task> ConfirmationOf(QueuedAlert message)
+    {
+        var began = LeaseClock.Now;
+        var wasKept = kept.Record.Has(message);
+        var missesPeer = state.Board.Latest?.Peers.Any(peer => !peer.Up) == true;
+        return async cancellationToken =>
+        {
+            var wasUnreachable = message.Attempts > 0 || LeaseClock.Now - began >= PromptConnection;
+            if (missesPeer && wasUnreachable)
+                await Task.Delay(Rejoining, cancellationToken);
+            if (wasKept && !kept.Record.Has(message))
+                throw new AlertException("the message is outdated");
+        };
     }
 
     private void RunCommand(ClusterTopology topology, QueuedAlert message, Alert alert, CancellationToken end)

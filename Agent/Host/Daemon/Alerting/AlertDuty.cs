@@ -48,7 +48,7 @@ internal sealed class AlertDuty : IReportSource, IDisposable
         _guard = new("send alerts", state.Log<AlertDuty>());
         _kept = new(state);
         _dispatch = new(members, state.Host.Time);
-        Courier = new(state);
+        Courier = new(state, _kept);
     }
 
     public AlertCourier Courier { get; }

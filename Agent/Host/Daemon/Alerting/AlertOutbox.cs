@@ -47,6 +47,9 @@ internal static class AlertOutbox
     public static IEnumerable<QueuedAlert> Due(this AlertRecord record, DateTimeOffset at) =>
         record.Messages.Where(IsPending).DistinctBy(one => one.RecipientKey, StringComparer.Ordinal).Where(one => !Waits(one, at));
 
+    public static bool Has(this AlertRecord record, QueuedAlert message) =>
+        record.Messages.Any(one => (one.Id, one.At) == (message.Id, message.At));
+
     /// <summary>Nothing changes if another node's record has replaced the one that had the message.</summary>
     /// <param name="attempted">The message with the result of an attempt.</param>
     /// <param name="sender">The node that has had it sent.</param>

@@ -8,6 +8,9 @@ internal sealed record CutOverRecord
     /// <value>A predecessor was seen here at some time.</value>
     public bool HadPredecessor { get; init; }
 
+    /// <value>It observes because it has left its groups to the predecessor again.</value>
+    public bool HandedBack { get; init; }
+
     /// <value>This node was on standby when it was last looked at.</value>
     public bool Standby { get; init; }
 

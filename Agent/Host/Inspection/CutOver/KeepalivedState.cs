@@ -24,6 +24,16 @@ internal sealed class KeepalivedState(string node, IKernel kernel, KeepalivedLog
     /// <summary>By the id of the parent process.</summary>
     private Dictionary<int, Daemon> _daemons = [];
 
+    /// <value>As of the last look.</value>
+    public List<ScriptResult> Scripts
+    {
+        get
+        {
+            lock (_lock)
+                return [.. _daemons.Values.SelectMany(daemon => daemon.Scripts)];
+        }
+    }
+
     /// <summary>Null: every keepalived that runs would take over. A certain fault comes before an unknown state.</summary>
     /// <exception cref="KernelException">The host cannot be read.</exception>
     public WatchFault? Fault(ClusterTopology topology)
@@ -82,6 +92,7 @@ internal sealed class KeepalivedState(string node, IKernel kernel, KeepalivedLog
             var daemon = _daemons[parent.Id];
             ReadFiles(parent, daemon, topology);
             daemon.Masters = [];
+            daemon.Scripts = [];
             if (children.Find(child => child.Parent == parent.Id && (child.HasVrrpSocket || logs.Knows(child))) is { } vrrp)
                 daemon.Fault = Judge(vrrp, daemon);
             else
@@ -99,6 +110,7 @@ internal sealed class KeepalivedState(string node, IKernel kernel, KeepalivedLog
             return new($"keepalived's VRRP process is stopped", IsUnknown: true);
         var health = new VrrpHealth(log ?? new(), daemon.Instances, ReadHost());
         daemon.Masters = [.. health.Masters];
+        daemon.Scripts = [.. health.Scripts];
         return health.Fault() switch
         {
             { IsUnknown: true } when log is null => new($"the journal cannot be read", IsUnknown: true),
@@ -141,5 +153,7 @@ internal sealed class KeepalivedState(string node, IKernel kernel, KeepalivedLog
         public WatchFault? Fault { get; set; }
 
         public List<string> Masters { get; set; } = [];
+
+        public List<ScriptResult> Scripts { get; set; } = [];
     }
 }

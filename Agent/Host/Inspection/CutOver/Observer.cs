@@ -173,7 +173,7 @@ internal sealed class Observer(
         {
             Groups = FoundGroups.ToAdopt(host.Topology, host.Groups.Where(g => g.IsComplete).Select(g => g.Group)),
         };
-        File.Change(record => record with { Observing = false, Standby = false, AllStandby = false, Masters = null });
+        File.Change(record => record with { Observing = false, HandedBack = false, Standby = false, AllStandby = false, Masters = null });
         events.Emit(EventKind.ObservingEnded, EventSeverity.Info, ("groups", string.Join(", ", Adoption.Groups)));
         Joining?.Invoke();
     }

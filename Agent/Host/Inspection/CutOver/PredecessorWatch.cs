@@ -68,15 +68,20 @@ internal sealed partial class PredecessorWatch : IDisposable
         var daemon = _daemon;
         if (LeaseClock.Now - daemon.At > LongestDaemonReading)
             daemon = Unread();
+        var watch = held.Watch with
+        {
+            Fault = daemon.Fault,
+            StateUnknown = daemon.StateUnknown,
+            Settings = daemon.Settings,
+            HandedBack = _observer.File.Record is { HandedBack: true, Retired: [] } ? true : null,
+        };
         return report with
         {
             Addresses = held.Addresses,
             Table = balanced.Table,
             Checks = balanced.Checks,
-            CutOver = cutOver with
-            {
-                Watch = held.Watch with { Fault = daemon.Fault, StateUnknown = daemon.StateUnknown, Settings = daemon.Settings },
-            },
+            Conditions = daemon.Scripts,
+            CutOver = cutOver with { Watch = watch },
         };
     }
 
@@ -140,9 +145,12 @@ internal sealed partial class PredecessorWatch : IDisposable
             return new(Fault: null, []);
         var predecessors = _observer.Predecessors();
         var fault = _faults.Find(predecessors, Topology);
+        var runsKeepalived = predecessors.Exists(one => one is { Program: PredecessorProcess.Keepalived, Command: not null });
+        var results = runsKeepalived ? _observer.Keepalived.Scripts : [];
         return new(Sentence.TextOrNull(fault?.Reason), _files.Read(predecessors, Topology, _state.Memory.Keys))
         {
             StateUnknown = fault is { IsUnknown: true } ? true : null,
+            Scripts = WatchedScripts.Of(results, Topology, _daemon.Scripts, _state.Host.Time.GetUtcNow()),
         };
     }
 
@@ -167,6 +175,8 @@ internal sealed partial class PredecessorWatch : IDisposable
     private sealed record DaemonReading(string? Fault, List<FileSetting> Settings)
     {
         public bool? StateUnknown { get; init; }
+
+        public List<ConditionReport> Scripts { get; init; } = [];
 
         public Instant At { get; } = LeaseClock.Now;
     }

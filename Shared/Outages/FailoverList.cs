@@ -1,0 +1,111 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Outages;
+
+/// <summary>
+/// The failovers that a cluster's facts show: with a portal, without one, and of watched software. Their nodes and their order come from
+/// the facts alone, so no wrong wall clock disturbs them.
+/// </summary>
+/// <param name="events">They only name the causes.</param>
+public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent> events)
+{
+    /// <summary>The coordinator's order and the end of the start that it asks for are at most this far apart.</summary>
+    private const long LongestStartUs = 600_000_000;
+
+    /// <value>For each group, oldest first. Clones do not move, and watched software that starts a group in place has not failed over.</value>
+    public IReadOnlyList<RecordedFailover> All => field ??=
+    [
+        .. from declared in record.Topology.Groups
+           where !declared.OnEveryMember
+           from outage in record.Of(declared)
+           from failover in RecordedFailover.Of(declared, outage)
+           where failover.IsWatched ? failover.IsMove : !IsDuplicate(failover)
+           select failover,
+    ];
+
+    private List<ClusterEvent> Orders => field ??= [.. events.Where(e => e.Kind == EventKind.OrderGiven).OrderBy(e => e.Order)];
+
+    /// <summary>With its cause, and with its downtime once the outage has ended.</summary>
+    public FailoverStory Tell(RecordedFailover failover, long id)
+    {
+        var story = new FailoverStory
+        {
+            Id = id,
+            Group = failover.Group.Name,
+            Addresses = [.. failover.Group.Resources.OfType<IpResource>().Select(vip => vip.Address)],
+            From = failover.From,
+            To = failover.To,
+            Cause = OrderCause.Watched,
+            StartedAt = failover.StartedAt,
+            Finished = !failover.Outage.Lasts,
+        };
+        var explained = failover.IsWatched ? story with { ConditionError = WatchedFault(failover) } : WithCause(story, failover);
+        return failover.Outage.Lasts ? explained : failover.Outage.Downtime.AddTo(explained);
+    }
+
+    /// <summary>A node that was cut off has started a group beside its holder, and given it up again while that one still had it.</summary>
+    public bool IsOutlasted(Fact arrival, string holder)
+    {
+        var holds = record.FactsOf(arrival.Key.Subject).Where(fact => fact.Key.Signal == Signal.Holds).ToList();
+        var start = holds.IndexOf(arrival);
+        var end = holds.FindIndex(start + 1, fact => fact.Key == arrival.Key && fact.IsOwn);
+        var holding = holds.FindLastIndex(start, fact => fact.Key.Node == holder && fact.IsOwn);
+        if (end < 0 || holding < 0 || holds[holding].Value != SignalValue.Good)
+            return false;
+
+        // A holder that has died tells so only when it is back, with a bracket that begins at its death.
+        var loss = holds.Skip(holding + 1).FirstOrDefault(fact => fact.Key.Node == holder && fact.Value is SignalValue.Bad or SignalValue.Off);
+        return loss is null || EarliestOf(loss) > holds[end].Source!.At;
+    }
+
+    /// <summary>The coordinator has ordered the start for the very fault that began the outage, so no third node served between.</summary>
+    public bool IsOrderedForItsFault(RecordedFailover failover) => OrderedCause(failover) == CauseByFacts(failover);
+
+    private static DateTimeOffset? EarliestOf(Fact fact) =>
+        fact.From is { } from ? fact.Source?.At.AddMicroseconds(from.Us - fact.To.Us) : null;
+
+    private static string CauseByFacts(RecordedFailover failover)
+    {
+        var first = failover.Facts[0];
+        if (failover.Facts.Any(fact => !fact.IsOwn && fact is { Key.Signal: Signal.Holds, Value: not SignalValue.Good }))
+            return OrderCause.NodeLost;
+        if (first.Key.Part.StartsWith(SignalKey.Condition, StringComparison.Ordinal))
+            return OrderCause.Condition;
+        if (first.Key.Signal == Signal.Works)
+            return OrderCause.ResourceFailed;
+        return failover.To == failover.From ? OperationKind.Restart : OrderCause.Stopped;
+    }
+
+    private bool IsDuplicate(RecordedFailover failover) =>
+        failover is { IsMove: true, Outage.Downtime.LowMs: 0 } && IsOutlasted(failover.Arrival!, failover.From!);
+
+    private FailoverStory WithCause(FailoverStory story, RecordedFailover failover)
+    {
+        var caused = story with { Cause = OrderedCause(failover) ?? CauseByFacts(failover) };
+        var explained = Standstill.Explain(caused, failover.FirstOrder, events);
+        var earlier = events.Where(e => failover.Arrival is null || e.Order <= failover.Arrival.Order).OrderBy(e => e.Order);
+        return explained.WithCondition(explained.ConditionFailureAmong(earlier));
+    }
+
+    /// <summary>Null if no coordinator that answers has named one, or the owner has stopped the group by itself.</summary>
+    private string? OrderedCause(RecordedFailover failover)
+    {
+        if (failover.Arrival is not { } arrival || failover.To == failover.From)
+            return null;
+        var start = Orders.FindLast(e => e.Order <= arrival.Order && arrival.Order - e.Order < LongestStartUs
+            && e.Data.GetValueOrDefault("group") == failover.Group.Name && e.Data.GetValueOrDefault("target") == failover.To);
+        var cause = start?.Data.GetValueOrDefault("cause");
+        return cause is OrderCause.FirstStart or OrderCause.Stopped or OrderCause.Duplicate ? null : cause;
+    }
+
+    /// <summary>What was wrong with the node that the group has left; null: nothing that its agent has seen.</summary>
+    private string? WatchedFault(RecordedFailover failover)
+    {
+        if (failover.Facts.FirstOrDefault(fact => fact is { MovesWatchedVip: true, IsArrival: false }) is not { } departure)
+            return null;
+        var later = record.FactsOf(departure.Key.Subject).Where(fact => fact.Key == departure.Key && fact.Order >= departure.Order);
+        return later.OrderBy(fact => fact.Order).TakeWhile(fact => !fact.IsArrival)
+            .Select(fact => fact.Said(FactEvent.Detail)).FirstOrDefault(words => words is not null);
+    }
+}

@@ -1,0 +1,172 @@
+using ClusterPortal.Agent.Operations.History;
+using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Availability;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Outages;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Failovers;
+
+/// <summary>A portal and the members of a cluster without one list the same failovers.</summary>
+[Trait("Work", "simulation")]
+public sealed class FailoverListTests
+{
+    private const string Pair = """
+        A pair.
+        2 nodes
+        quorum as two nodes
+        two halves may run
+        failback off
+        group web of 192.0.2.1
+        power on host1, host2
+        after 30 s
+
+        """;
+
+    private const string ThereAndBack = "power off host1\nafter 20 s\npower on host1\nafter 30 s\npower off host2\nafter 20 s";
+
+    [Theory]
+    [InlineData("host1", 8)]
+    [InlineData("host2", 8)]
+    [InlineData("host2", 0)]
+    public void A_clock_that_was_wrong_at_boot_changes_neither_the_nodes_nor_the_order(string node, int hoursAhead)
+    {
+        var history = WatchedHistory.Of(Pair + ThereAndBack);
+        var returnedAt = history.Events.FindLast(e => e.Kind == EventKind.AgentStarted)!.Order;
+        var events = history.Events.Concat(history.Facts).Select(e => e.Node == node && (node == "host2" || e.Order < returnedAt)
+            ? e with { Order = e.Order + (long)TimeSpan.FromHours(hoursAhead).TotalMicroseconds }
+            : e).ToList();
+
+        AssertBothList(events, history.Topology, "host2 to host1: node-dead", "host1 to host2: node-dead");
+        var starts = events.FindAll(e => e.Kind == EventKind.GroupStarted && e.Id == history.Events.FindLast(IsStart)!.Id);
+        var told = Assert.Single(Held(events, history.Topology).Arrivals(starts)).Story;
+        Assert.Equal(("host2", "host1"), (told.From, told.To));
+        Assert.InRange(told.DowntimeHighMs!.Value, 1_000, 4_000);
+    }
+
+    [Fact]
+    public void A_group_that_has_left_a_node_with_a_wrong_clock_is_not_still_moving()
+    {
+        var history = WatchedHistory.Of(Pair + "standby host1\nafter 20 s");
+        var ahead = (long)TimeSpan.FromHours(8).TotalMicroseconds;
+        var events = history.Events.Concat(history.Facts).Select(e => e.Node == "host1" ? e with { Order = e.Order + ahead } : e).ToList();
+
+        var story = Assert.Single(Held(events, history.Topology).Failovers(most: 20, history.Events[^1].At.AddMinutes(1)));
+        Assert.Equal(("host1", "host2", true), (story.From, story.To, story.Finished));
+    }
+
+    [Fact]
+    public void Moves_whose_events_are_lost_are_listed_from_their_facts()
+    {
+        var history = WatchedHistory.Of(Pair + ThereAndBack);
+
+        AssertBothList(history.Facts, history.Topology, "host2 to host1: node-dead", "host1 to host2: node-dead");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_failover_is_a_planned_incident_only_during_a_drill(bool isDrill)
+    {
+        var history = WatchedHistory.Of("A trio.\n3 nodes\ngroup web of 192.0.2.1\nstart\nafter 30 s\ncut host1 from host2, host3\nafter 9 s");
+        var now = history.Events[^1].At.AddSeconds(5);
+        var drill = new ClusterOperation
+        {
+            Id = Guid.Empty,
+            Kind = isDrill ? OperationKind.Drill : OperationKind.SelfTest,
+            Subject = "Friday",
+            By = "admin",
+            StartedAt = now.AddSeconds(-20),
+            State = OperationState.Running,
+        };
+        var status = Pictures.Healthy(history.Topology, "host2") with { At = now, Nodes = [], Operations = [drill] };
+
+        var spans = OutageSpans.WithNewest([], history.AsHeld(history.Topology), status);
+        Assert.Equal(isDrill, Assert.Single(Incidents.Of(spans[0].KindAndName, spans, now)).Planned);
+    }
+
+    [Fact]
+    public void A_start_beside_a_holder_that_keeps_the_group_is_no_failover()
+    {
+        var history = WatchedHistory.Of(Pair + "cut host1 from host2\nafter 20 s\nheal the network\nafter 20 s");
+        Assert.Equal("host2", history.Events.FindLast(IsStart)!.Node);
+        Assert.Equal("host2", history.Events.FindLast(e => e.Kind == EventKind.GroupStopped)!.Node);
+
+        AssertBothList([.. history.Events, .. history.Facts], history.Topology);
+    }
+
+    [Fact]
+    public void Two_moves_within_one_outage_are_two_failovers()
+    {
+        ClusterEvent[] events =
+        [
+            Fact("lb1", Signal.Holds, SignalValue.Good, 1),
+            Fact("lb2", Signal.Works, SignalValue.Bad, 50), Fact("lb1", Signal.Works, SignalValue.Bad, 60),
+            Fact("lb1", Signal.Holds, SignalValue.Bad, 70), Fact("lb2", Signal.Holds, SignalValue.Good, 71),
+            Fact("lb2", Signal.Holds, SignalValue.Bad, 80), Fact("lb1", Signal.Holds, SignalValue.Good, 81),
+            Fact("lb1", Signal.Works, SignalValue.Good, 90),
+        ];
+
+        AssertBothList(events, Samples.Topology("web"), "lb2 to lb1: stopped", "lb1 to lb2: group-failed");
+    }
+
+    [Fact]
+    public void The_downtime_of_a_move_includes_the_time_in_which_its_owner_did_not_answer()
+    {
+        ClusterEvent[] events =
+        [
+            Fact("lb1", Signal.Holds, SignalValue.Good, 1), Fact("lb2", Signal.Answers, SignalValue.Bad, 64),
+            Fact("lb1", Signal.Holds, SignalValue.Bad, 70), Fact("lb2", Signal.Holds, SignalValue.Good, 71),
+            Fact("lb2", Signal.Answers, SignalValue.Off, 72),
+        ];
+
+        var move = Assert.Single(MemberFailovers.Of(events, Samples.Topology("web")));
+        Assert.InRange(move.DowntimeHighMs!.Value, 7_000, 7_100);
+        Assert.InRange(move.DowntimeLowMs!.Value, 900, 1_000);
+    }
+
+    [Fact]
+    public void A_mute_owner_that_hears_of_its_successor_does_not_make_that_the_former_owner()
+    {
+        var clock = new ClockReading(ClockReading.PortalPrefix + "played", 0);
+        ClusterEvent[] events =
+        [
+            Fact("lb1", Signal.Holds, SignalValue.Good, 1), Doubt(witness: "lb2", about: "lb1", 62),
+            Fact("lb2", Signal.Holds, SignalValue.Good, 63), Doubt(witness: "lb1", about: "lb2", 64),
+            Fact("lb1", Signal.Holds, SignalValue.Bad, 85),
+        ];
+
+        AssertBothList(events, Samples.Topology("web"), "lb1 to lb2: node-dead");
+
+        ClusterEvent Doubt(string witness, string about, long second)
+        {
+            var key = new SignalKey(Signal.Holds, about, Subjects.Group("vip"));
+            var to = clock.At(second * 1_000_000);
+            var data = FactEvent.Particulars([new(key, SignalValue.Good, SignalValue.Doubtful, clock.At(60_000_000), to)], to);
+            return Fact(witness, Signal.Holds, SignalValue.Bad, second) with { Data = data.ToDictionary() };
+        }
+    }
+
+    private static bool IsStart(ClusterEvent e) => e.Kind == EventKind.GroupStarted;
+
+    private static ClusterHistory Held(IReadOnlyList<ClusterEvent> events, ClusterTopology topology) =>
+        ClusterHistory.Empty(topology).With(events, held: int.MaxValue);
+
+    private static void AssertBothList(IReadOnlyList<ClusterEvent> events, ClusterTopology topology, params string[] newestFirst)
+    {
+        var ofPortal = Held(events, topology).Failovers(most: 20, events.Max(e => e.At).AddMinutes(1));
+        Assert.Equal(newestFirst, ofPortal.Where(story => story.Cause != OrderCause.FirstStart).Select(Describe));
+        Assert.Equal(newestFirst, MemberFailovers.Of(events, topology).Select(Describe));
+
+        static string Describe(FailoverStory story) => $"{story.From} to {story.To}: {story.Cause}";
+    }
+
+    private static ClusterEvent Fact(string node, Signal signal, SignalValue value, long second)
+    {
+        var us = second * 1_000_000;
+        var part = signal == Signal.Answers ? SignalKey.Check + "port 80" : "";
+        var data = PlayedFacts.Of(new(signal, node, Subjects.Group("vip"), part), value, us - 1_000, us);
+        return new(second, "web", node, us, DateTimeOffset.UnixEpoch.AddSeconds(second), EventKind.SignalChanged, EventSeverity.Info,
+            data.ToDictionary(one => one.Item1, one => one.Item2));
+    }
+}
