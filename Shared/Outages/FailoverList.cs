@@ -13,7 +13,7 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
     /// <summary>The coordinator's order and the end of the start that it asks for are at most this far apart.</summary>
     private const long LongestStartUs = 600_000_000;
 
-    /// <value>For each group, oldest first. Clones do not move, and watched software that starts a group in place has not failed over.</value>
+    /// <value>For each group, oldest first. Clones do not move, and a start in place by watched software is no failover.</value>
     public IReadOnlyList<RecordedFailover> All => field ??=
     [
         .. from declared in record.Topology.Groups
@@ -55,7 +55,8 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
             return false;
 
         // A holder that has died tells so only when it is back, with a bracket that begins at its death.
-        var loss = holds.Skip(holding + 1).FirstOrDefault(fact => fact.Key.Node == holder && fact.Value is SignalValue.Bad or SignalValue.Off);
+        var later = holds.Skip(holding + 1).Where(fact => fact.Key.Node == holder);
+        var loss = later.FirstOrDefault(fact => fact.Value is SignalValue.Bad or SignalValue.Off);
         return loss is null || EarliestOf(loss) > holds[end].Source!.At;
     }
 

@@ -48,7 +48,7 @@ internal static class StaleSamples
             .Where(one => one.Next.At.Place - one.Sample.At.Place <= LargestClockErrorUs)
             .Select(one => one.Sample).Where(sample => sample is { IsLast: false, Value: SignalValue.Bad });
 
-    /// <summary>A peer that hears a node only one way learns of its start, but dates that with their last exchange, which was before.</summary>
+    /// <summary>A peer that hears a node only one way learns of its start, but dates that with their earlier last exchange.</summary>
     private static IEnumerable<SignalSample> Backdated(IEnumerable<SignalSample> ofNode)
     {
         var arrivals = ofNode.Where(sample => IsOwn(sample) && sample is { IsLast: false, Change.Fact.IsArrival: true }).ToList();

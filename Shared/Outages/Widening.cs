@@ -6,7 +6,7 @@ internal static class Widening
     /// <summary>The cluster moves a group sooner. A check that has failed for longer fails for a reason of its observer's.</summary>
     private const long LongestLeadUs = 60_000_000;
 
-    /// <summary>Adds the time before a stop in which a client check already failed. One observer proves no outage, so it is unknown.</summary>
+    /// <summary>Adds the time before a stop in which a client check already failed. It is unknown time: one observer proves nothing.</summary>
     public static Gap ByChecks(Gap gap, IReadOnlyList<Failure> tests)
     {
         if (gap is not { IsOutage: true, Changes: [{ Key.Signal: Signal.Holds }, ..] })

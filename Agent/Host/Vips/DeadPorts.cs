@@ -117,7 +117,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
         }
     }
 
-    /// <param name="lastSample">When the previous look began. For the first: the last moment at which the ports are known to have worked.</param>
+    /// <param name="lastSample">When the previous look began. For the first: when the ports last worked for certain.</param>
     private void Look(ClusterTopology topology, Instant lastSample)
     {
         var began = LeaseClock.Now;

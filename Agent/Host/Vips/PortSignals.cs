@@ -20,7 +20,7 @@ internal sealed class PortSignals(SignalLog log)
         var cutOff = ports.Where(port => port.IsSilent).SelectMany(port => port.Link.Vips).ToHashSet();
         foreach (var group in topology.Groups)
         {
-            var isCutOff = cutOff.Count > 0 && group.Resources.OfType<IpResource>().Any(vip => cutOff.Contains(IPAddress.Parse(vip.Address)));
+            var isCutOff = cutOff.Overlaps(group.Resources.OfType<IpResource>().Select(vip => IPAddress.Parse(vip.Address)));
             var key = new SignalKey(Signal.Works, log.Node, Subjects.Group(group.Name), Part);
             log.Note(key, isCutOff ? SignalValue.Doubtful : SignalValue.Good, lastSample, now);
         }

@@ -31,7 +31,7 @@ internal static class FailoverStories
             .Select(entry => entry.Scene is { } scene ? Tell(scene, facts, now) : facts.Tell(entry.Failover!))];
     }
 
-    /// <summary>Watched software sends no events, and an agent's may be lost. The event of a start that is under way is still to come.</summary>
+    /// <summary>Watched software sends no events, and an agent's may be lost. Those of a start that is under way will follow.</summary>
     private static IEnumerable<Entry> WithoutScene(MoveFacts facts, List<Entry> scenes)
     {
         var told = scenes.Select(entry => entry.Failover?.Arrival).ToHashSet();

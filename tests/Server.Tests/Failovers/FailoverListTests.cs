@@ -68,7 +68,8 @@ public sealed class FailoverListTests
     [InlineData(false)]
     public void A_failover_is_a_planned_incident_only_during_a_drill(bool isDrill)
     {
-        var history = WatchedHistory.Of("A trio.\n3 nodes\ngroup web of 192.0.2.1\nstart\nafter 30 s\ncut host1 from host2, host3\nafter 9 s");
+        var history = WatchedHistory.Of("A trio.\n3 nodes\ngroup web of 192.0.2.1\nstart\nafter 30 s\n"
+            + "cut host1 from host2, host3\nafter 9 s");
         var now = history.Events[^1].At.AddSeconds(5);
         var drill = new ClusterOperation
         {
