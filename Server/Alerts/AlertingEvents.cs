@@ -32,17 +32,9 @@ public static class AlertingEvents
     /// <summary>Whether it takes the node's clock to decide: by the portal's, the event does not look new.</summary>
     public static bool IsInDoubt(NodeEvent e) => Kinds.Contains(e.Kind) && (DateTimeOffset.UtcNow - e.At).Duration() >= AlertPace.Window;
 
-    /// <summary>A long pause has opened an alert, so its report is no news.</summary>
-    internal static bool IsAlertedPause(ClusterEvent e, IEnumerable<ClusterEvent> history)
-    {
-        if (e.Kind != EventKind.NetworkPaused)
-            return false;
-        var opened = history.Where(other => other.Kind == EventKind.AlertOpened).Where(new NetworkPause(e).Includes);
-        var kinds = opened.Select(alert => alert.Said("reason"));
-
-        // In a pair, the agents cannot tell a pause from the loss of one node's link.
-        return kinds.Any(kind => MayStandForPause(kind) || kind == ProblemCode.NodeLost);
-    }
+    /// <summary>A long pause has opened an alert, so its report is no news. To a pair, one lost link looks like a pause.</summary>
+    internal static bool IsAlertedPause(ClusterEvent e, IEnumerable<ClusterEvent> history) =>
+        e.Kind == EventKind.NetworkPaused && AlertsIn(new(e), history).Any(kind => MayStandForPause(kind) || kind == ProblemCode.NodeLost);
 
     internal static bool MayStandForPause(string? alertKind) =>
         alertKind is ProblemCode.NoQuorum or ProblemCode.GroupDown or ProblemCode.ClusterSilent;
@@ -67,6 +59,14 @@ public static class AlertingEvents
     }
 
     /// <summary>The report of a pause names what has moved or restarted. An alert that was sent in its place could name no move.</summary>
-    internal static bool IsToldByPause(Arrival arrival, IEnumerable<ClusterEvent> history) =>
-        arrival.Pause is { } pause && (arrival.Story.From == arrival.Story.To || !IsAlertedPause(pause.Report, history));
+    internal static bool IsToldByPause(Arrival arrival, IEnumerable<ClusterEvent> history)
+    {
+        if (arrival.Pause is not { } pause)
+            return false;
+        var isInPlace = arrival.Story.From == arrival.Story.To;
+        return !IsAlertedPause(pause.Report, history) || (isInPlace && AlertsIn(pause, history).Any(MayStandForPause));
+    }
+
+    private static IEnumerable<string?> AlertsIn(NetworkPause pause, IEnumerable<ClusterEvent> history) =>
+        history.Where(e => e.Kind == EventKind.AlertOpened).Where(pause.Includes).Select(alert => alert.Said("reason"));
 }

@@ -46,6 +46,4 @@ public sealed record AvailabilitySpan(Guid ClusterId, string Subject, long Id, S
             return new(Math.Max(0, ms - unknown), DowntimeBound == DowntimeBounds.AtLeast ? null : ms, IsMeasured);
         }
     }
-
-    internal static long IdOf(RecordedOutage outage) => -Math.Max(1, outage.FirstOrder);
 }

@@ -34,7 +34,7 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
             if (webhook.Robot is { } robot && !_pace.TryTake(robot, now))
                 throw new AlertException($"held back: a chat robot gets at most {RobotPace.MostInAMinute} messages a minute");
             using var request = new HttpRequestMessage(HttpMethod.Post, webhook.Url(now));
-            request.Content = new ConfirmedJson(webhook.Body(alert, now).ToJsonString(), confirm);
+            request.Content = new ConfirmedJson(webhook.Body(alert, now).ToJsonString(), confirm is null ? null : ConfirmAsync);
 
             // Only a new connection shows that the recipient can be reached now.
             request.Headers.ConnectionClose = confirm is not null;
@@ -56,6 +56,14 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
             throw new AlertException(e is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse }
                 ? "the answer is not HTTP"
                 : e.GetBaseException().Message, e);
+        }
+
+        // The recipient must not have less time for its answer.
+        async Task ConfirmAsync(CancellationToken token)
+        {
+            patience.CancelAfter(Timeout);
+            await confirm(token);
+            patience.CancelAfter(Timeout);
         }
     }
 

@@ -102,6 +102,10 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
     /// <value>For cut-over: one of <see cref="CutOverStep"/>.</value>
     public string? Step { get; init; }
 
+    /// <value>For the step resume: it ends a hand-back that somebody has asked for, and not the undoing of a failed take-over.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool EndsHandBack { get; init; }
+
     /// <value>For describe-agent: for example <c>ocf:heartbeat:apache</c> or <c>fence_ipmilan</c>.</value>
     public string? Agent { get; init; }
 

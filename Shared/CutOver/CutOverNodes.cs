@@ -22,9 +22,9 @@ public sealed class CutOverNodes(Func<string, AgentCommand, Task<CommandResult?>
     /// <summary>On all nodes at once. It waits for every node, also when one fails.</summary>
     /// <exception cref="CutOverException">A node refused, failed or is out of reach.</exception>
     public async Task<Dictionary<string, CutOverAnswer>> RunAsync(
-        string step, IEnumerable<string> nodes, IReadOnlyList<string>? peers = null)
+        string step, IEnumerable<string> nodes, IReadOnlyList<string>? peers = null, bool endsHandBack = false)
     {
-        var command = new AgentCommand(Guid.Empty, CutOverStep.Verb) { Step = step, Peers = peers ?? [] };
+        var command = new AgentCommand(Guid.Empty, CutOverStep.Verb) { Step = step, Peers = peers ?? [], EndsHandBack = endsHandBack };
         var answers = await Task.WhenAll(nodes.Select(async node => (Node: node, Answer: await RunAsync(node, command))));
         return answers.ToDictionary(a => a.Node, a => a.Answer, StringComparer.Ordinal);
     }

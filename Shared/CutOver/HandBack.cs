@@ -20,7 +20,7 @@ public sealed class HandBack(ClusterTopology topology, CutOverNodes nodes)
             return Obstacles(found).ToList() is [_, ..] obstacles ? throw new CutOverException(Sentence.Join(obstacles)) : found;
         });
         await nodes.Save(CutOverCheckpoint.Of(CutOverStage.Changing, before));
-        await RestoreAsync(before, release: true);
+        await RestoreAsync(before, release: true, isUndo: false);
     }
 
     /// <summary>Continues an interrupted hand-back from the last checkpoint that it saved.</summary>
@@ -37,7 +37,7 @@ public sealed class HandBack(ClusterTopology topology, CutOverNodes nodes)
         var before = checkpoint.Stage == CutOverStage.Unknown ? now : checkpoint.Answers(_all);
         var releasing = AllObserve(now) || now.Any(a => a.Value.Report!.Observing && !before[a.Key].Report!.Observing);
         // With no node released yet, the preflight runs again: the cluster may have failed over meanwhile.
-        await (releasing ? RestoreAsync(Origin(before, now), release: true) : RunAsync());
+        await (releasing ? RestoreAsync(Origin(before, now), release: true, isUndo: false) : RunAsync());
     }
 
     /// <param name="joined">Agents may have joined the cluster, and groups may have moved since <paramref name="before"/>.</param>
@@ -45,14 +45,14 @@ public sealed class HandBack(ClusterTopology topology, CutOverNodes nodes)
     {
         var origin = joined ? await nodes.RunAsync(CutOverStep.Inspect, _all) : before;
         await nodes.Save(CutOverCheckpoint.Of(CutOverStage.Undoing, origin) with { Joined = joined, Failure = Sentence.Text(failure) });
-        await RestoreAsync(origin, release: joined);
+        await RestoreAsync(origin, release: joined, isUndo: true);
     }
 
     internal async Task ResumeUndoAsync(CutOverCheckpoint checkpoint)
     {
         var before = checkpoint.Answers(_all);
         var origin = checkpoint.Joined ? Origin(before, await nodes.RunAsync(CutOverStep.Inspect, _all)) : before;
-        await RestoreAsync(origin, release: checkpoint.Joined);
+        await RestoreAsync(origin, release: checkpoint.Joined, isUndo: true);
     }
 
     private static bool AllObserve(Dictionary<string, CutOverAnswer> answers) => answers.Values.All(a => a.Report!.Observing);
@@ -85,7 +85,7 @@ public sealed class HandBack(ClusterTopology topology, CutOverNodes nodes)
             yield return $"A hand-back needs a deadtime of at least one second. Raise it first.";
     }
 
-    private async Task RestoreAsync(Dictionary<string, CutOverAnswer> before, bool release)
+    private async Task RestoreAsync(Dictionary<string, CutOverAnswer> before, bool release, bool isUndo)
     {
         var owners = GroupOwners.Nodes(before);
         if (release)
@@ -95,7 +95,7 @@ public sealed class HandBack(ClusterTopology topology, CutOverNodes nodes)
         await nodes.PhaseAsync($"Restore on the standby nodes", async () =>
         {
             await nodes.RunAsync(CutOverStep.Restore, _all.Except(owners, StringComparer.Ordinal));
-            return await nodes.RunAsync(CutOverStep.Resume, _all);
+            return await nodes.RunAsync(CutOverStep.Resume, _all, endsHandBack: !isUndo);
         });
         await nodes.PhaseAsync($"Verify the hand-back", () =>
             nodes.WaitAsync(_all, GroupOwners.LongestMove(topology), now => GroupOwners.Problems(topology, before, now)));

@@ -20,7 +20,7 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
            where !declared.OnEveryMember
            from outage in record.Of(declared)
            from failover in RecordedFailover.Of(declared, outage)
-           where failover.IsWatched ? failover.IsMove : !IsDuplicate(failover)
+           where failover.IsMove || !failover.IsWatched
            select failover,
     ];
 
@@ -44,27 +44,20 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
         return failover.Outage.Lasts ? explained : failover.Outage.Downtime.AddTo(explained);
     }
 
-    /// <summary>A node that was cut off has started a group beside its holder, and given it up again while that one still had it.</summary>
-    public bool IsOutlasted(Fact arrival, string holder)
+    /// <summary>
+    /// A node whose switch port was silent has started a group, and stopped it again without ever having served. The facts show no
+    /// outage, so the clients have stayed with the former holder.
+    /// </summary>
+    public bool IsFutile(Fact arrival)
     {
-        var holds = record.FactsOf(arrival.Key.Subject).Where(fact => fact.Key.Signal == Signal.Holds).ToList();
-        var start = holds.IndexOf(arrival);
-        var end = holds.FindIndex(start + 1, fact => fact.Key == arrival.Key && fact.IsOwn);
-        var holding = holds.FindLastIndex(start, fact => fact.Key.Node == holder && fact.IsOwn);
-        if (end < 0 || holding < 0 || holds[holding].Value != SignalValue.Good)
-            return false;
-
-        // A holder that has died tells so only when it is back, with a bracket that begins at its death.
-        var later = holds.Skip(holding + 1).Where(fact => fact.Key.Node == holder);
-        var loss = later.FirstOrDefault(fact => fact.Value is SignalValue.Bad or SignalValue.Off);
-        return loss is null || EarliestOf(loss) > holds[end].Source!.At;
+        var own = record.FactsOf(arrival.Key.Subject).Where(fact => fact.Key.Node == arrival.Key.Node && fact.IsOwn).ToList();
+        var start = own.IndexOf(arrival);
+        var port = own.Take(start).LastOrDefault(fact => fact.Key.Part == SignalKey.SwitchPort);
+        return port?.Value == SignalValue.Doubtful && own.Skip(start + 1).Any(fact => fact.Key == arrival.Key);
     }
 
     /// <summary>The coordinator has ordered the start for the very fault that began the outage, so no third node served between.</summary>
     public bool IsOrderedForItsFault(RecordedFailover failover) => OrderedCause(failover) == CauseByFacts(failover);
-
-    private static DateTimeOffset? EarliestOf(Fact fact) =>
-        fact.From is { } from ? fact.Source?.At.AddMicroseconds(from.Us - fact.To.Us) : null;
 
     private static string CauseByFacts(RecordedFailover failover)
     {
@@ -77,9 +70,6 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
             return OrderCause.ResourceFailed;
         return failover.To == failover.From ? OperationKind.Restart : OrderCause.Stopped;
     }
-
-    private bool IsDuplicate(RecordedFailover failover) =>
-        failover is { IsMove: true, Outage.Downtime.LowMs: 0 } && IsOutlasted(failover.Arrival!, failover.From!);
 
     private FailoverStory WithCause(FailoverStory story, RecordedFailover failover)
     {

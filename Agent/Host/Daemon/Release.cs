@@ -30,7 +30,7 @@ internal sealed class Release(
         gate.Remove();
         kernel.Addresses.SetAll([.. held.Select(address => new AddressSetting(address, Lifetime: null))]);
         loop.DisarmWatchdog();
-        observer.File.Insist(record => record with { Observing = true, HadPredecessor = true, HandedBack = true });
+        observer.File.Insist(record => record with { Observing = true, HadPredecessor = true });
         foreach (var group in programs.Started?.Read() ?? [])
         {
             foreach (var resource in group.Resources)

@@ -12,8 +12,6 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// </summary>
 internal sealed class PortSignals(SignalLog log)
 {
-    private const string Part = "switch port";
-
     /// <param name="lastSample">When the ports last were as the previous call has said, or else worked.</param>
     public void Sample(IReadOnlyList<SwitchPort> ports, ClusterTopology topology, Instant lastSample, Instant now)
     {
@@ -21,7 +19,7 @@ internal sealed class PortSignals(SignalLog log)
         foreach (var group in topology.Groups)
         {
             var isCutOff = cutOff.Overlaps(group.Resources.OfType<IpResource>().Select(vip => IPAddress.Parse(vip.Address)));
-            var key = new SignalKey(Signal.Works, log.Node, Subjects.Group(group.Name), Part);
+            var key = new SignalKey(Signal.Works, log.Node, Subjects.Group(group.Name), SignalKey.SwitchPort);
             log.Note(key, isCutOff ? SignalValue.Doubtful : SignalValue.Good, lastSample, now);
         }
 
@@ -29,5 +27,5 @@ internal sealed class PortSignals(SignalLog log)
     }
 
     /// <summary>Ends the doubts of an earlier process, and those about groups that are gone.</summary>
-    public void Retire(Instant now) => log.Retire(key => key.Part == Part, now);
+    public void Retire(Instant now) => log.Retire(key => key.Part == SignalKey.SwitchPort, now);
 }

@@ -66,7 +66,7 @@ internal sealed class OutageSpans(ClusterHistory history, ClusterStatus status)
             cause = OutageCauses.WithFault(cause, untimed);
         if (move is not null && ClusterView.Of(status).DrillOf(move.Story) is not null)
             cause = cause with { MoveCause = OperationKind.Drill };
-        var span = new AvailabilitySpan(status.Cluster.Id, "", AvailabilitySpan.IdOf(outage), ServedState.NotServed, end - length, end)
+        var span = new AvailabilitySpan(status.Cluster.Id, "", -Math.Max(1, outage.FirstOrder), ServedState.NotServed, end - length, end)
         {
             IsOpen = outage.Lasts,
             Cause = cause,

@@ -49,7 +49,7 @@ internal sealed record Arrival(ClusterEvent Started, FailoverStory Story)
     private static Arrival? Of(ClusterEvent started, Scene? scene, MoveFacts facts)
     {
         if (scene is null)
-            return facts.FailoverOf(started) is { IsMove: true } move ? new(started, facts.Tell(move)) { Fact = move.Arrival } : null;
+            return facts.MoveOf(started) is { } move ? new(started, facts.Tell(move)) { Fact = move.Arrival } : null;
         if (facts.Refute(scene))
             return null;
         var story = FailoverStories.Tell(scene, facts, scene.History[^1].Order);

@@ -25,21 +25,27 @@ internal static class FailoverStories
         ClusterEvent[] history = [.. events.OrderBy(e => e.Order).ThenBy(e => e.Id)];
         var presence = new Presence(history, topology);
         var scenes = topology.Groups.Where(group => !group.OnEveryMember).SelectMany(group => Scene.Of(group, history, presence, topology))
-            .Select(scene => new Entry(scene, facts.FailoverOf(scene.Started))).ToList();
-        var moves = scenes.Where(entry => entry.Scene is { } scene && !IsNoMove(scene) && !WasOnlyPaused(scene) && !facts.Refute(scene));
-        return [.. moves.Concat(WithoutScene(facts, scenes)).OrderByDescending(entry => entry.Order).Take(most)
-            .Select(entry => entry.Scene is { } scene ? Tell(scene, facts, now) : facts.Tell(entry.Failover!))];
+            .ToList();
+        var timed = from scene in scenes
+                    where !IsNoMove(scene) && !WasOnlyPaused(scene) && !facts.Refute(scene)
+                    let order = facts.Overruling(scene) is { } failover ? OrderOf(failover) : scene.First.Order
+                    select new Entry(order, () => Tell(scene, facts, now));
+        var untimed = WithoutScene(facts, scenes).Select(move => new Entry(OrderOf(move), () => facts.Tell(move)));
+        return [.. timed.Concat(untimed).OrderByDescending(entry => entry.Order).Take(most).Select(entry => entry.Tell())];
     }
 
     /// <summary>Watched software sends no events, and an agent's may be lost. Those of a start that is under way will follow.</summary>
-    private static IEnumerable<Entry> WithoutScene(MoveFacts facts, List<Entry> scenes)
+    private static IEnumerable<RecordedFailover> WithoutScene(MoveFacts facts, List<Scene> scenes)
     {
-        var told = scenes.Select(entry => entry.Failover?.Arrival).ToHashSet();
-        var starting = scenes.Where(entry => entry.Scene!.Started is null).Select(entry => (entry.Scene!.Group.Name, entry.Scene.Move.To));
+        var told = scenes.Select(scene => facts.FailoverOf(scene.Started)?.Arrival).ToHashSet();
+        var starting = scenes.Where(scene => scene.Started is null).Select(scene => (scene.Group.Name, scene.Move.To));
         var newest = facts.Moves.GroupBy(move => move.Group.Name, StringComparer.Ordinal).Select(ofGroup => ofGroup.Last());
         told.UnionWith(newest.IntersectBy(starting, move => (move.Group.Name, move.To)).Select(move => move.Arrival));
-        return facts.Moves.Where(move => !told.Contains(move.Arrival)).Select(move => new Entry(Scene: null, move));
+        return facts.Moves.Where(move => !told.Contains(move.Arrival));
     }
+
+    /// <summary>Facts are placed by all clocks together, so their order is right where that of the events is not.</summary>
+    private static long OrderOf(RecordedFailover failover) => Microseconds.Since1970(failover.StartedAt);
 
     /// <summary>Stopped because it was declared so: nothing is to come.</summary>
     private static bool IsNoMove(Scene scene) => scene.Group.Disabled && scene.Move.To is null;
@@ -48,7 +54,7 @@ internal static class FailoverStories
 
     public static FailoverStory Tell(Scene scene, MoveFacts facts, long now)
     {
-        if (facts.FailoverOf(scene.Started) is { From: { } from } failover && (from != scene.Move.From || facts.IsMisordered(scene)))
+        if (facts.Overruling(scene) is { } failover)
             return facts.Tell(failover) with { Id = scene.First.Id };
         var story = Standstill.Explain(facts.WithDowntime(Tell(scene, now), scene), scene.First.Order, scene.History);
         var awaitsFacts = story.DowntimeMs is null && Math.Abs(now - (scene.Started?.Order ?? 0)) < FactsMicroseconds
@@ -88,10 +94,6 @@ internal static class FailoverStories
         return announced && (scene.GapStarted is null || scene.GapEnded is not null);
     }
 
-    /// <summary>One row of the list, with at least one of its two sources.</summary>
-    private sealed record Entry(Scene? Scene, RecordedFailover? Failover)
-    {
-        /// <value>Facts are placed by all clocks together, so their order is right where that of the events is not.</value>
-        public long Order => Failover is null ? Scene!.First.Order : Microseconds.Since1970(Failover.StartedAt);
-    }
+    /// <summary>One row of the list, which is told only if it is among the newest.</summary>
+    private sealed record Entry(long Order, Func<FailoverStory> Tell);
 }

@@ -6,7 +6,8 @@ using ClusterPortal.Shared.Outages;
 namespace ClusterPortal.Server.Live.Failovers;
 
 /// <summary>Relates the starts that events report to the <see cref="FailoverList"/>, which has their nodes and downtimes.</summary>
-/// <param name="stored">For moves whose facts or events are no longer held, or that are older than facts.</param>
+/// <param name="events">Oldest first.</param>
+/// <param name="stored">For moves whose facts are no longer held, or that are older than facts.</param>
 internal sealed class MoveFacts(OutageRecord record, IReadOnlyList<ClusterEvent> events, IReadOnlyList<AvailabilitySpan> stored)
 {
     /// <summary>An agent tells a start and its fact together. If that fact is lost, the portal tells it a little later.</summary>
@@ -16,8 +17,9 @@ internal sealed class MoveFacts(OutageRecord record, IReadOnlyList<ClusterEvent>
 
     private readonly ILookup<string, AvailabilitySpan> _stored = stored.ToLookup(span => span.Subject, StringComparer.Ordinal);
 
-    /// <value>The failovers in which a group has changed its node.</value>
-    public IEnumerable<RecordedFailover> Moves => _list.All.Where(failover => failover.IsMove);
+    /// <value>The failovers in which a group has changed its node. Ours leave the list when their events do.</value>
+    public IEnumerable<RecordedFailover> Moves => _list.All.Where(failover =>
+        failover.IsMove && (failover.IsWatched || events.Count == 0 || failover.Arrival!.Order >= events[0].Order));
 
     private ILookup<Fact?, RecordedFailover> ByArrival => field ??= _list.All.ToLookup(failover => failover.Arrival);
 
@@ -36,28 +38,23 @@ internal sealed class MoveFacts(OutageRecord record, IReadOnlyList<ClusterEvent>
         started is not null && ArrivalOf(started) is { } arrival ? ByArrival[arrival].FirstOrDefault() : null;
 
     /// <summary>The events tell a move that the facts show not to be one.</summary>
-    public bool Refute(Scene scene) => FailoverOf(scene.Started) is null && (IsMisordered(scene) || IsOutlasted(scene));
+    public bool Refute(Scene scene) => FailoverOf(scene.Started) is null && (IsMisordered(scene) || IsFutile(scene));
 
-    /// <summary>A wrong wall clock has sorted a start before this move that did not precede it, so the events of both are mixed.</summary>
-    public bool IsMisordered(Scene scene)
-    {
-        var previous = scene.History.ElementAtOrDefault(scene.Move.Floor - 1);
-        if (previous?.Kind != EventKind.GroupStarted || ArrivalOf(previous) is not { } floor)
-            return false;
-        var arrivals = record.FactsOf(floor.Key.Subject).Where(fact => fact.IsArrival).ToList();
-        var place = arrivals.IndexOf(floor);
-        if (scene.Started is { } started)
-            return ArrivalOf(started) is { } own && arrivals.IndexOf(own) < place;
-        return arrivals.Skip(place + 1).Any(later => floor.Order - later.Order > TogetherMicroseconds);
-    }
+    /// <summary>The failover to tell in the place of a scene that mixes the events of several moves; null: the scene holds.</summary>
+    public RecordedFailover? Overruling(Scene scene) =>
+        FailoverOf(scene.Started) is { From: { } from } failover && (from != scene.Move.From || IsMisordered(scene)) ? failover : null;
 
-    /// <summary>Without a timeline. It keeps the id under which its outage was stored, which links may have.</summary>
-    public FailoverStory Tell(RecordedFailover failover)
+    /// <summary>Without a timeline.</summary>
+    public FailoverStory Tell(RecordedFailover failover) =>
+        _list.Tell(failover, failover.Arrival?.Source?.Id ?? 0) with { Finished = true };
+
+    /// <summary>The move that this start has ended, if any. Adding a resource just after a move reports a start too.</summary>
+    public RecordedFailover? MoveOf(ClusterEvent started)
     {
-        var spanId = AvailabilitySpan.IdOf(failover.Outage);
-        var isOnlyStart = failover.Facts.Count == failover.Outage.Facts.Count;
-        var span = _stored[Subjects.Group(failover.Group.Name)].FirstOrDefault(one => isOnlyStart && one.Id == spanId);
-        return _list.Tell(failover, span?.FailoverId ?? failover.Arrival?.Source?.Id ?? 0) with { Finished = true };
+        if (FailoverOf(started) is not { IsMove: true, Arrival: { } arrival } move)
+            return null;
+        var starts = events.Where(e => e.Is(EventKind.GroupStarted, "group", move.Group.Name) && e.Node == started.Node).Append(started);
+        return starts.MinBy(e => Math.Abs((double)e.Order - arrival.Order))!.Id == started.Id ? move : null;
     }
 
     /// <summary>A move of watched software is known from the later of its departure and its arrival, so only that fact tells it.</summary>
@@ -85,8 +82,20 @@ internal sealed class MoveFacts(OutageRecord record, IReadOnlyList<ClusterEvent>
         return span is null ? story : AsStored(story, span);
     }
 
-    private bool IsOutlasted(Scene scene) => scene is { Started: { } started, Move.From: { } from } && from != started.Node
-        && ArrivalOf(started) is { } arrival && _list.IsOutlasted(arrival, from);
+    /// <summary>A wrong wall clock has sorted a start before this move that did not precede it.</summary>
+    private bool IsMisordered(Scene scene)
+    {
+        var previous = scene.History.ElementAtOrDefault(scene.Move.Floor - 1);
+        if (previous?.Kind != EventKind.GroupStarted || ArrivalOf(previous) is not { } floor)
+            return false;
+        var arrivals = record.FactsOf(floor.Key.Subject).Where(fact => fact.IsArrival).ToList();
+        var place = arrivals.IndexOf(floor);
+        if (scene.Started is { } started)
+            return ArrivalOf(started) is { } own && arrivals.IndexOf(own) < place;
+        return arrivals.Skip(place + 1).Any(later => floor.Order - later.Order > TogetherMicroseconds);
+    }
+
+    private bool IsFutile(Scene scene) => scene.Started is { } started && ArrivalOf(started) is { } arrival && _list.IsFutile(arrival);
 
     private static FailoverStory AsStored(FailoverStory story, AvailabilitySpan span)
     {

@@ -176,12 +176,13 @@ internal static class NodeRules
         {
             Nodes = [.. down.Distinct(StringComparer.Ordinal)],
             Suspects = view.Reports.Select(report => ClusterProblem.KeyOf(NodeWarning.PathUnusable, report.Node, down.Key))
-                .Concat(LostLinks(view)),
+                .Concat(LostLinks(view, down.Key)),
         };
 
-    /// <summary>A group's failure for a lost link names the node and the interface, so it stands for that link.</summary>
-    private static IEnumerable<string> LostLinks(ClusterView view) =>
+    /// <summary>A group's failure for a lost link stands for that link, if its node reaches no peer on this path.</summary>
+    private static IEnumerable<string> LostLinks(ClusterView view, string path) =>
         from report in view.Reports
+        where report.Peers.SelectMany(peer => peer.Paths).All(one => one.Path != path || one.State != PathState.Up)
         from failed in report.Groups
         where KeyedText.Of(failed.Error)?.Key is "condition.no-carrier" or "condition.dead-port"
         select ClusterProblem.KeyOf(ProblemCode.GroupFailed, failed.Group);

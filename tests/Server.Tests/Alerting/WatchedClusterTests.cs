@@ -189,7 +189,8 @@ public sealed class WatchedClusterTests
         portal.Play(WithFailedScript(Watched("lb2"), "lb1"), looks: 30);
         portal.Play(Calm, looks: 20);
 
-        var moves = portal.History.Facts.Events.SelectMany(fact => portal.History.Moves.WatchedMovesEndedBy(new HashSet<long> { fact.Id }));
+        var moves = portal.History.Facts.Events.SelectMany(fact =>
+            portal.History.Moves.WatchedMovesEndedBy(new HashSet<long> { fact.Id }));
         var notices = new FailoverNotices(new PlainWording()).Of(moves, Calm, new Silencing(ClusterView.Of(Calm), Pictures.Now));
 
         Assert.Equal([("lb2", "warning", "On lb1, keepalived's script haproxy fails."), ("lb1", "info", "failback")],

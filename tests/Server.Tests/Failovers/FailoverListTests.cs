@@ -86,14 +86,23 @@ public sealed class FailoverListTests
         Assert.Equal(isDrill, Assert.Single(Incidents.Of(spans[0].KindAndName, spans, now)).Planned);
     }
 
-    [Fact]
-    public void A_start_beside_a_holder_that_keeps_the_group_is_no_failover()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_start_beside_the_owner_is_no_failover_only_behind_a_silent_switch_port(bool isPortSilent)
     {
         var history = WatchedHistory.Of(Pair + "cut host1 from host2\nafter 20 s\nheal the network\nafter 20 s");
-        Assert.Equal("host2", history.Events.FindLast(IsStart)!.Node);
-        Assert.Equal("host2", history.Events.FindLast(e => e.Kind == EventKind.GroupStopped)!.Node);
+        var stop = history.Events.FindLast(e => e.Kind == EventKind.GroupStopped)!;
+        Assert.Equal("host2", stop.Node);
+        var silence = history.Events.FindLast(e => e.Kind == EventKind.NodeDead)!.Order;
+        var port = new SignalKey(Signal.Works, "host2", Subjects.Group("web"), SignalKey.SwitchPort);
+        List<ClusterEvent> events = [.. history.Events, .. history.Facts];
+        if (isPortSilent)
+            events.AddRange(Told(SignalValue.Doubtful, silence - 3_000_000), Told(SignalValue.Good, stop.Order + 3_000_000));
 
-        AssertBothList([.. history.Events, .. history.Facts], history.Topology);
+        AssertBothList(events, history.Topology, isPortSilent ? [] : ["host1 to host2: node-dead"]);
+
+        ClusterEvent Told(SignalValue value, long us) => Event("host2", us, PlayedFacts.Of(port, value, us - 1_000, us));
     }
 
     [Fact]
@@ -166,8 +175,10 @@ public sealed class FailoverListTests
     {
         var us = second * 1_000_000;
         var part = signal == Signal.Answers ? SignalKey.Check + "port 80" : "";
-        var data = PlayedFacts.Of(new(signal, node, Subjects.Group("vip"), part), value, us - 1_000, us);
-        return new(second, "web", node, us, DateTimeOffset.UnixEpoch.AddSeconds(second), EventKind.SignalChanged, EventSeverity.Info,
-            data.ToDictionary(one => one.Item1, one => one.Item2));
+        return Event(node, us, PlayedFacts.Of(new(signal, node, Subjects.Group("vip"), part), value, us - 1_000, us));
     }
+
+    private static ClusterEvent Event(string node, long us, (string, string)[] data) =>
+        new(us, "web", node, us, DateTimeOffset.UnixEpoch.AddMicroseconds(us), EventKind.SignalChanged, EventSeverity.Info,
+            data.ToDictionary());
 }

@@ -30,6 +30,7 @@ public sealed class CutOverResumeTests
             var resumed = await RunAsync(kind, hosts, Stored(hosts));
 
             Assert.Equal((commands, expected, inCharge), (commands, resumed, hosts.InCharge));
+            Assert.Equal(kind == OperationKind.HandBack, hosts.IsHandedBack);
             Assert.Empty(hosts.Violations);
         }
     }

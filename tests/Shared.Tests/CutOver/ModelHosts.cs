@@ -38,6 +38,8 @@ internal sealed class ModelHosts(bool takenOver)
 
     public CutOverCheckpoint? Checkpoint { get; private set; }
 
+    public bool IsHandedBack { get; private set; }
+
     public List<string> Violations { get; } = [];
 
     public string InCharge => (_hosts["a"], _hosts["b"]) switch
@@ -66,6 +68,7 @@ internal sealed class ModelHosts(bool takenOver)
 
     private CommandResult Answer(string node, AgentCommand command)
     {
+        IsHandedBack |= command.EndsHandBack;
         ThrowIfStopped();
         Commands++;
         var host = _hosts[node];

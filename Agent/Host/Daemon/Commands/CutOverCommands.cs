@@ -154,7 +154,7 @@ internal sealed class CutOverCommands(
                 _retirement.Restore();
                 break;
             case CutOverStep.Resume when observer.Observing:
-                _retirement.Resume();
+                _retirement.Resume(command.EndsHandBack);
                 break;
             case CutOverStep.Inspect or CutOverStep.Prepare or CutOverStep.Retire or CutOverStep.Adopt or CutOverStep.Release
                 or CutOverStep.Restore or CutOverStep.Resume:

@@ -8,7 +8,7 @@ internal sealed record CutOverRecord
     /// <value>A predecessor was seen here at some time.</value>
     public bool HadPredecessor { get; init; }
 
-    /// <value>It observes because it has left its groups to the predecessor again.</value>
+    /// <value>It observes after a hand-back. A take-over that has failed and was undone does not count.</value>
     public bool HandedBack { get; init; }
 
     /// <value>This node was on standby when it was last looked at.</value>

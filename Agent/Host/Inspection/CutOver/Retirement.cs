@@ -81,11 +81,11 @@ internal sealed class Retirement(CutOverFile file)
         }
     }
 
-    public void Resume()
+    public void Resume(bool endsHandBack)
     {
         if (file.Record is { Maintenance: true })
             PacemakerMaintenance.End();
-        file.Change(record => record with { Retired = [], Maintenance = false });
+        file.Change(record => record with { Retired = [], Maintenance = false, HandedBack = endsHandBack });
     }
 
     private static void Stop(Predecessor predecessor)
