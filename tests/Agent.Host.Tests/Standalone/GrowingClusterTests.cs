@@ -69,7 +69,9 @@ public sealed class GrowingClusterTests : IDisposable
     {
         var printed = _hosts.Command(host, $"join --add --node {AgentCluster.NameOf(host)} < {Secret}");
         _hosts.Start(host);
-        _hosts.WaitForStatus(host, $"{host} of {host} votes");
+        // A new host counts by its own revision until it hears of the agreed votes, so only the first host shows that they have changed.
+        foreach (var member in Enumerable.Range(1, host))
+            _hosts.WaitForStatus(member, $"{host} of {host} votes");
         return printed;
     }
 }
