@@ -19,7 +19,13 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     /// <summary>For a node or group that was added to a running cluster, and has never run.</summary>
     private const int FirstStartSeconds = 1_800;
 
+    /// <summary>An observer whose test has failed for long repeats it within this time.</summary>
+    private static readonly TimeSpan LongestTestPause = TimeSpan.FromSeconds(30);
+
     private readonly PendingOutages _outages = new();
+
+    /// <summary>By subject, the last look at which the alert not-served was open.</summary>
+    private readonly Dictionary<string, DateTimeOffset> _notServedAt = new(StringComparer.Ordinal);
 
     /// <summary>For how many looks the snapshot has contradicted the stored state of each alert.</summary>
     private Dictionary<((string, string, string?) Alert, bool Open, bool IsAwaited), int> _looks = [];
@@ -43,6 +49,7 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
         var isFirst = Deployment.IsFirst(view, starts ??= FirstStarts.Unknown);
         var awaited = AlertConditions.Of(status, now, silenceSeconds, Deployment.Awaited(view, starts)).Select(Key).ToHashSet();
         var open = status.Alerts.Open;
+        NoteNotServed(open, status.At);
         var stored = open.ToLookup(Key);
         var earlier = _looks;
         _looks = [];
@@ -66,7 +73,7 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
             var seconds = !opens ? SecondsToResolve : key.IsAwaited ? Math.Max(holdSeconds, FirstStartSeconds)
                 : alert.Kind is ProblemCode.ClusterSilent or ProblemCode.AgentAway ? silenceSeconds : holdSeconds;
             var beforeMove = opens ? _outages.EarlierLooks(alert) : 0;
-            _looks[key] = Math.Max(earlier.GetValueOrDefault(key), beforeMove) + 1;
+            _looks[key] = opens && AwaitsTest(alert) ? 0 : Math.Max(earlier.GetValueOrDefault(key), beforeMove) + 1;
             return new(alert, seconds, Overdue: _looks[key] - seconds);
         }
     }
@@ -75,6 +82,17 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     public int SecondsGone(ClusterAlert alert) => _looks.GetValueOrDefault((Key(alert), false, false), 1) - 1;
 
     public static (string, string, string?) Key(ClusterAlert alert) => (alert.Kind, alert.Subject, alert.Item);
+
+    private void NoteNotServed(IReadOnlyList<ClusterAlert> open, DateTimeOffset now)
+    {
+        foreach (var (subject, _) in _notServedAt.Where(one => (now - one.Value).Duration() > LongestTestPause))
+            _notServedAt.Remove(subject);
+        foreach (var alert in open.Where(one => one.Kind == ProblemCode.NotServed))
+            _notServedAt[alert.Subject] = now;
+    }
+
+    /// <summary>After an outage, clients are back before the observers test again. That looks like a test that is blocked.</summary>
+    private bool AwaitsTest(ClusterAlert alert) => alert.Kind == ProblemCode.PartlyServed && _notServedAt.ContainsKey(alert.Subject);
 
     /// <summary>An outage is never delayed. It takes younger faults along, and older ones wait for it for at most another hold.</summary>
     private List<Change> Opening(List<Change> changes)

@@ -26,6 +26,10 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
 
     private List<ClusterEvent> Orders => field ??= [.. events.Where(e => e.Kind == EventKind.OrderGiven).OrderBy(e => e.Order)];
 
+    /// <summary>The list needs the events of this kind, as facts or for its causes.</summary>
+    public static bool Reads(string kind) => FactEvent.IsFact(kind) || OwnerLoss.Reads(kind)
+        || kind is EventKind.OrderGiven or EventKind.ConditionFailed or EventKind.NodeStoodStill;
+
     /// <summary>With its cause, and with its downtime once the outage has ended.</summary>
     public FailoverStory Tell(RecordedFailover failover, long id)
     {
@@ -73,10 +77,17 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
 
     private FailoverStory WithCause(FailoverStory story, RecordedFailover failover)
     {
-        var caused = story with { Cause = OrderedCause(failover) ?? CauseByFacts(failover) };
+        var caused = story with { Cause = OrderedCause(failover) ?? UnorderedCause(failover) };
         var explained = Standstill.Explain(caused, failover.FirstOrder, events);
         var earlier = events.Where(e => failover.Arrival is null || e.Order <= failover.Arrival.Order).OrderBy(e => e.Order);
         return explained.WithCondition(explained.ConditionFailureAmong(earlier));
+    }
+
+    private string UnorderedCause(RecordedFailover failover)
+    {
+        var shown = CauseByFacts(failover);
+        var looksPlanned = shown is OperationKind.Restart or OrderCause.Stopped;
+        return looksPlanned && OwnerLoss.Of(failover, events) is { } loss ? loss.Cause : shown;
     }
 
     /// <summary>Null if no coordinator that answers has named one, or the owner has stopped the group by itself.</summary>

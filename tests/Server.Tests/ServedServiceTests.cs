@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -50,6 +51,25 @@ public sealed class ServedServiceTests
         Assert.Equal(ProblemCode.PartlyServed, problem.Code);
         Assert.Contains($"second ({Web2})", problem.Message, StringComparison.Ordinal);
         Assert.StartsWith($"Drain second ({Web2})", problem.Remedy.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(ProblemCode.NotServed, 46)]
+    [InlineData(ProblemCode.ServiceDead, 15)]
+    public void After_failed_tests_the_alert_partly_served_waits_until_the_observers_have_tested_again(string outage, int sentAfter)
+    {
+        var status = Directing([Port with { Completes = true }, Port with { Stalls = true, RealServer = Web2 }]).Status;
+        ClusterAlert ending = new(outage, "http", Pictures.Now, new Dictionary<string, string>());
+        var timers = new AlertTimers(silenceSeconds: 45, holdSeconds: 15);
+
+        var sent = from second in Enumerable.Range(0, 60)
+                   let alerts = status.Alerts with { Open = second == 0 ? [ending] : [] }
+                   let now = Pictures.Now.AddSeconds(second)
+                   from change in timers.Look(status with { Alerts = alerts, At = now }, Pictures.Now)
+                   where change.Alert.Kind == ProblemCode.PartlyServed
+                   select second;
+
+        Assert.Equal(sentAfter, sent.First());
     }
 
     [Fact]

@@ -16,14 +16,15 @@ internal static class MemberFailovers
         [.. WithArrivals(events, topology).Select(move => move.Story).OrderByDescending(story => story.StartedAt).Take(Most)];
 
     /// <summary>All of them, each with the fact that its group has started, if it has.</summary>
-    public static IEnumerable<(FailoverStory Story, Fact? Arrival)> WithArrivals(
+    public static IEnumerable<(FailoverStory Story, Fact? Arrival, bool WasHeld)> WithArrivals(
         IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
     {
         var list = new FailoverList(new(events, topology), events);
         var oldest = events.GroupBy(e => e.Node, StringComparer.Ordinal).Select(ofNode => ofNode.MinBy(e => e.Order)!).ToList();
         return from failover in list.All
                where list.IsOrderedForItsFault(failover) || !MayHideOwner(topology, failover.Group, failover.Outage, oldest)
-               select (list.Tell(failover, failover.FirstOrder), failover.Arrival);
+               let wasHeld = OwnerLoss.Of(failover, events) is { WasHeld: true }
+               select (list.Tell(failover, failover.FirstOrder), failover.Arrival, wasHeld);
     }
 
     /// <param name="answers">By node.</param>

@@ -28,7 +28,8 @@ internal static class Phases
         {
             yield return Detect(scene, from);
             yield return Agree(scene, from);
-            yield return One("wait", scene.Since.FirstOrDefault(e => e.Kind == EventKind.PromiseExpired && (e.Said("group") == scene.Group.Name || e.Said("peer") == from)));
+            yield return One("wait", scene.UntilStarted.FirstOrDefault(e => e.Kind == EventKind.PromiseExpired
+                && (e.Said("group") == scene.Group.Name || e.Said("peer") == from)));
         }
         else
         {
@@ -45,14 +46,15 @@ internal static class Phases
 
     private static (string Phase, ClusterEvent? Ended, IReadOnlyList<string> SaidBy) Detect(Scene scene, string? from)
     {
-        var dead = scene.Since.Where(e => e.Is(EventKind.NodeDead, "peer", from)).ToList();
+        var dead = scene.UntilStarted.Where(e => e.Is(EventKind.NodeDead, "peer", from)).ToList();
         return ("detect", dead.Count > 0 ? dead[0] : null, Names(dead));
     }
 
     /// <summary>The first view without the lost node, and all who accepted it.</summary>
     private static (string Phase, ClusterEvent? Ended, IReadOnlyList<string> SaidBy) Agree(Scene scene, string? from)
     {
-        var installed = scene.Since.FirstOrDefault(e => e.Kind == EventKind.ViewInstalled && !e.List("members").Contains(from, StringComparer.Ordinal));
+        var installed = scene.UntilStarted
+            .FirstOrDefault(e => e.Kind == EventKind.ViewInstalled && !e.List("members").Contains(from, StringComparer.Ordinal));
         var said = installed is null ? [] : scene.Since.Where(e => e.Kind is EventKind.ViewInstalled or EventKind.ViewAccepted && e.Said("term") == installed.Said("term")).ToList();
         return ("agree", installed, Names(said));
     }

@@ -36,6 +36,9 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
     /// <summary>From the first sign on.</summary>
     public IEnumerable<ClusterEvent> Since => Slice(FirstAt, End);
 
+    /// <summary>From the first sign until the group has started. Later signs of a lost node belong to the next move.</summary>
+    public IEnumerable<ClusterEvent> UntilStarted => Since.TakeWhile(e => Started is not { } started || Ms(e) < Ms(started) + LaterMs);
+
     /// <summary>From the previous move to the starting.</summary>
     public IEnumerable<ClusterEvent> BeforeBegin => Slice(Move.Floor, Move.Begin);
 

@@ -7,7 +7,7 @@ using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
 /// <summary>
-/// The problems of a cluster that other software runs. Nothing depends on the agents yet, so their quorum and their warnings are none.
+/// The problems of a cluster that other software runs. No service depends on the agents yet, so their quorum and most warnings are none.
 /// </summary>
 public static class WatchRules
 {
@@ -23,13 +23,16 @@ public static class WatchRules
         .. SilentNodes(view),
         .. view.Reports.Where(report => !IsOnlyVoter(view, report.Node)).SelectMany(Faults),
         .. UnequalSettings(view).Take(MostSettings),
-        .. WarningRules.Of(view).Select(warning => warning with { Severity = Info }),
+        .. WarningRules.Of(view).Select(warning => EndangersWatching(warning.Code) ? warning : warning with { Severity = Info }),
     ];
 
     /// <summary>The problems with this code are still looked for while the agents observe.</summary>
     public static bool Finds(string code) => code is ProblemCode.AddressTwice or ProblemCode.AddressNowhere or ProblemCode.NotServed
         or ProblemCode.ServiceDead or ProblemCode.ServerDown or ProblemCode.AgentAway or ProblemCode.CannotTakeOver
-        or ProblemCode.FilesDiffer;
+        or ProblemCode.FilesDiffer || EndangersWatching(code);
+
+    /// <summary>The agent could not record a failover, or could not tell it.</summary>
+    private static bool EndangersWatching(string code) => code is NodeWarning.DiskLow or NodeWarning.AlertUndelivered;
 
     private static Finding Observing(ClusterView view)
     {

@@ -49,6 +49,22 @@ public sealed class TrafficWatchTests
         Assert.Null(owner.Wait(15));
     }
 
+    [Fact]
+    public void A_stall_lasts_while_a_full_queue_admits_no_client_and_ends_with_an_answer()
+    {
+        using var owner = new Owner();
+        var queued = Enumerable.Range(1, 20).Select(port => Client(port) with { Progress = ConnectionProgress.Stalled }).ToArray();
+        owner.Read(queued);
+        queued = [.. queued.Select(one => one with { IsNew = false })];
+        for (var second = 0; second < 60; second++)
+            Assert.True(owner.Read(queued)?.Stalls);
+
+        Assert.False(owner.Read([.. queued, Client(1_000)])!.Stalls);
+        for (var second = 0; second < 10; second++)
+            owner.Read(queued);
+        Assert.Null(owner.Read(queued));
+    }
+
     [Theory]
     [InlineData(1, false)]
     [InlineData(0, true)]

@@ -48,6 +48,17 @@ public sealed class WatchedClusterTests
             status.With("lb1", report => report with { KeyIds = [0] }).With("lb2", report => report with { KeyIds = [0] });
     }
 
+    [Theory]
+    [InlineData(NodeWarning.DiskLow, ProblemSeverity.Warning)]
+    [InlineData(NodeWarning.AlertUndelivered, ProblemSeverity.Warning)]
+    [InlineData(NodeWarning.WatchdogRefused, ProblemSeverity.Info)]
+    public void Only_a_warning_that_endangers_the_watching_counts(string code, ProblemSeverity severity)
+    {
+        var status = Calm.With("lb1", report => report with { Warnings = [$"{code} it: fails"] });
+
+        Assert.Equal(severity, ClusterView.Of(status).Problems.Single(problem => problem.Code == code).Severity);
+    }
+
     [Fact]
     public void A_cluster_is_well_again_once_all_its_nodes_are_handed_back()
     {

@@ -136,6 +136,53 @@ public sealed class FailoverListTests
     }
 
     [Fact]
+    public void The_downtime_of_a_start_in_place_includes_the_time_in_which_an_observer_missed_its_answers()
+    {
+        var neighbour = new SignalKey(Signal.Answers, "lb2", Subjects.Group("vip"), "neighbour");
+        ClusterEvent[] events =
+        [
+            Fact("lb1", Signal.Holds, SignalValue.Good, 1),
+            Event("lb2", 68_000_000, PlayedFacts.Of(neighbour, SignalValue.Bad, 67_000_000, 68_000_000)),
+            Fact("lb1", Signal.Holds, SignalValue.Bad, 70), Fact("lb1", Signal.Holds, SignalValue.Good, 73),
+            Event("lb2", 74_000_000, PlayedFacts.Of(neighbour, SignalValue.Good, 73_000_000, 74_000_000)),
+        ];
+
+        var start = Assert.Single(MemberFailovers.Of(events, Samples.Topology("web")));
+        Assert.InRange(start.DowntimeHighMs!.Value, 6_000, 6_100);
+        Assert.InRange(start.DowntimeLowMs!.Value, 2_900, 3_000);
+    }
+
+    [Fact]
+    public void A_power_loss_of_all_nodes_is_no_planned_restart()
+    {
+        var history = WatchedHistory.Of(Pair + "power off host1\npower off host2\nafter 20 s\npower on host1, host2\nafter 30 s");
+
+        AssertBothList([.. history.Events, .. history.Facts], history.Topology, "host1 to host1: node-dead");
+    }
+
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(90, false)]
+    public void A_pause_of_the_network_is_no_planned_restart(int seconds, bool wasHeld)
+    {
+        var history = WatchedHistory.Of("A trio.\n3 nodes\ngroup web of 192.0.2.1, service httpd\nstart\nafter 30 s\n"
+            + $"the switch stops forwarding\nafter {seconds} s\nthe switch forwards for host1, host2, host3\nafter 30 s");
+
+        var start = MemberFailovers.WithArrivals([.. history.Events, .. history.Facts], history.Topology).Last();
+        Assert.Equal((EventKind.LeaseLost, wasHeld), (start.Story.Cause, start.WasHeld));
+    }
+
+    [Fact]
+    public void A_timeline_takes_no_phase_from_the_next_failover()
+    {
+        var history = WatchedHistory.Of(Pair + "power off host1\npower off host2\nafter 20 s\npower on host1, host2\nafter 30 s\n"
+            + "power off host1\nafter 20 s");
+
+        var stories = Held([.. history.Events, .. history.Facts], history.Topology).Failovers(most: 20, history.Events[^1].At);
+        Assert.Equal([true, false], stories.Take(2).Select(story => story.Phases.Any(phase => phase.Phase == "detect")));
+    }
+
+    [Fact]
     public void A_mute_owner_that_hears_of_its_successor_does_not_make_that_the_former_owner()
     {
         var clock = new ClockReading(ClockReading.PortalPrefix + "played", 0);

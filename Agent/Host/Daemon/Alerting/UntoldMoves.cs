@@ -61,25 +61,27 @@ internal sealed class UntoldMoves(Func<IReadOnlyList<string>, Dictionary<string,
                 through[node] = 0;
         }
 
-        var untold = Moves(view, answers).Where(move => move.Sequence > through.GetValueOrDefault(move.Story.To!, long.MaxValue)).ToList();
-        var isWhole = answers.Count == view.Reports.Count && untold.TrueForAll(move => move.Story.Finished);
+        var untold = Moves(view, answers)
+            .Where(one => one.Sequence > through.GetValueOrDefault(one.Move.Story.To!, long.MaxValue)).ToList();
+        var isWhole = answers.Count == view.Reports.Count && untold.TrueForAll(one => one.Move.Story.Finished);
         if (!isWhole && _waited < MostLooks)
             return ([], told);
         if (_calm >= SettlingLooks)
             _waited = null;
-        foreach (var (story, sequence) in untold)
-            through[story.To!] = Math.Max(through[story.To!], sequence);
-        var moves = untold.Select(move => move.Story).OrderBy(story => story.StartedAt).Select(story => new EndedMove(story.Id, story));
+        foreach (var (move, sequence) in untold)
+            through[move.Story.To!] = Math.Max(through[move.Story.To!], sequence);
+        var moves = untold.Select(one => one.Move).OrderBy(move => move.Story.StartedAt);
         return untold.Count == 0 ? ([], told) : ([.. EndedMove.InTurn(moves)], through);
     }
 
     private static long Newest(IReadOnlyList<NodeEvent> events) => events.Select(e => e.Sequence).DefaultIfEmpty().Max();
 
     /// <summary>With the sequence number of each start on its node, which no wrong clock can disturb.</summary>
-    private static IEnumerable<(FailoverStory Story, long Sequence)> Moves(
+    private static IEnumerable<(EndedMove Move, long Sequence)> Moves(
         ClusterView view, Dictionary<string, IReadOnlyList<NodeEvent>> answers) =>
         from move in MemberFailovers.WithArrivals(MemberFailovers.EventsOf(view.Status.Cluster.Name, answers), view.Status.Topology)
         let start = move.Arrival?.Source
         where start is not null && start.Node == move.Story.To
-        select (move.Story, answers[start.Node].First(e => e.Order == start.Order).Sequence);
+        let ended = new EndedMove(move.Story.Id, move.Story) { WasHeld = move.WasHeld }
+        select (ended, answers[start.Node].First(e => e.Order == start.Order).Sequence);
 }

@@ -80,9 +80,7 @@ internal sealed class MemberCommands(
     private static IEnumerable<NodeEvent> FactsAmong(IEnumerable<NodeEvent> latest)
     {
         var searched = latest.Take(MostSearched).ToList();
-        var facts = searched
-            .Where(e => FactEvent.IsFact(e.Kind) || e.Kind is EventKind.OrderGiven or EventKind.ConditionFailed or EventKind.NodeStoodStill)
-            .Take(MostFacts).ToList();
+        var facts = searched.Where(e => FailoverList.Reads(e.Kind)).Take(MostFacts).ToList();
         return facts.Count == MostFacts ? facts : facts.Union(searched.TakeLast(1));
     }
 

@@ -28,6 +28,10 @@ internal sealed class PortTraffic(bool isTls)
     private readonly HandshakeRun _balanced = new(LongestLull);
     private readonly Dictionary<IPEndPoint, HandshakeRun> _servers = [];
     private Instant _stalledAt = Instant.Past;
+    private Instant _stalledSocketAt = Instant.Past;
+
+    /// <summary>Many connections have stalled, and none has completed since.</summary>
+    private bool _isUnanswered;
 
     /// <value>The real servers that have had clients lately.</value>
     public IReadOnlyDictionary<IPEndPoint, HandshakeRun> Servers => _servers;
@@ -35,6 +39,8 @@ internal sealed class PortTraffic(bool isTls)
     /// <param name="isRouted">The client is behind a router, so it is hardly a node that tests from another of its addresses.</param>
     public void Note(ClientConnection one, bool isRouted, Instant now)
     {
+        if (one is { Progress: ConnectionProgress.Stalled, RealServer: null })
+            _stalledSocketAt = now;
         if (one.IsNew)
             _young[one.Client] = new(now, one.Progress, one.Weight, Hangs: false);
         if (!_young.TryGetValue(one.Client, out var known) || known.IsStalled)
@@ -108,7 +114,11 @@ internal sealed class PortTraffic(bool isTls)
         if (completed == 0)
             stalled += _young.Values.Count(one => one is { Hangs: true, Progress: ConnectionProgress.Opening });
         var isLargeShare = 4 * stalled >= completed;
-        if (isLargeShare && stalled >= LeastStalls)
+
+        // Once a hung program's queue is full, the kernel admits no new client, and only the old sockets still show the stall.
+        _isUnanswered = completed == 0 && (_isUnanswered || stalled >= LeastStalls);
+        var goesOn = _isUnanswered && _stalledSocketAt == now && now < _stalledAt + LongestLull;
+        if (isLargeShare && (stalled >= LeastStalls || goesOn))
             _stalledAt = now;
         return isLargeShare && now < _stalledAt + LongestLull;
     }
