@@ -28,7 +28,7 @@ internal static class FailoverStories
             .ToList();
         var timed = from scene in scenes
                     where !IsNoMove(scene) && !WasOnlyPaused(scene) && !facts.Refute(scene)
-                    let order = facts.Overruling(scene) is { } failover ? OrderOf(failover) : scene.First.Order
+                    let order = facts.FailoverOf(scene.Started) is { } failover ? OrderOf(failover) : scene.First.Order
                     select new Entry(order, () => Tell(scene, facts, now));
         var untimed = WithoutScene(facts, scenes).Select(move => new Entry(OrderOf(move), () => facts.Tell(move)));
         return [.. timed.Concat(untimed).OrderByDescending(entry => entry.Order).Take(most).Select(entry => entry.Tell())];

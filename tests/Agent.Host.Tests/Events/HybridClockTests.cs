@@ -16,6 +16,23 @@ public sealed class HybridClockTests
         Assert.True(clock.Next() > first);
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(8, false)]
+    [InlineData(-8, false)]
+    public void It_follows_a_corrected_wall_clock_once_another_node_agrees_with_that(int otherHoursAhead, bool follows)
+    {
+        var time = new FakeTimeProvider();
+        var right = new HybridClock(time).Next();
+        var clock = new HybridClock(time);
+        time.AdjustTime(time.GetUtcNow() + TimeSpan.FromHours(8));
+        clock.Next();
+        time.AdjustTime(time.GetUtcNow() - TimeSpan.FromHours(8));
+        clock.Heard(right + (otherHoursAhead * 3_600_000_000));
+
+        Assert.Equal(follows, clock.Next() - right is > 0 and < 1_000);
+    }
+
     [Fact]
     public void It_is_ahead_of_what_was_heard()
     {

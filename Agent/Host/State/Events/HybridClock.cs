@@ -2,7 +2,8 @@ namespace ClusterPortal.Agent.Host.State.Events;
 
 /// <summary>
 /// A hybrid logical clock in microseconds of Unix time: follows the wall clock, never goes back, and is never behind a reading
-/// heard from another node, so that sorting by it puts a cause before its effect. Safe from any thread.
+/// heard from another node, so that sorting by it puts a cause before its effect. It goes back only when both the wall clock and
+/// another node show that it is far ahead. Safe from any thread.
 /// </summary>
 public sealed class HybridClock(TimeProvider time)
 {
@@ -30,14 +31,25 @@ public sealed class HybridClock(TimeProvider time)
     /// <summary>A reading that another node sent.</summary>
     public void Heard(long reading)
     {
-        if (reading > Wall() + FurthestAhead)
+        var wall = Wall();
+        if (reading > wall + FurthestAhead)
             return;
+        if (reading > wall - FurthestAhead)
+            LeaveFuture(wall);
         long last;
         while (reading > (last = Volatile.Read(ref _last)))
         {
             if (Interlocked.CompareExchange(ref _last, reading, last) == last)
                 return;
         }
+    }
+
+    /// <summary>After NTP has corrected a boot's clock, this node's events would sort after all others for hours.</summary>
+    private void LeaveFuture(long wall)
+    {
+        var last = Volatile.Read(ref _last);
+        if (last > wall + (2 * FurthestAhead))
+            Interlocked.CompareExchange(ref _last, wall, last);
     }
 
     private long Wall() => (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
