@@ -30,7 +30,7 @@ public sealed record RecordedFailover(Group Group, RecordedOutage Outage, string
         foreach (var fact in outage.Facts)
         {
             since.Add(fact);
-            if (!fact.IsArrival || (failovers.Count > 0 && IsRepeated(fact, holder, since)))
+            if (!fact.IsArrival || IsLastSignOfService(fact, outage) || (failovers.Count > 0 && IsRepeated(fact, holder, since)))
                 continue;
             failovers.Add(new(group, outage, holder, since, fact));
             holder = fact.Key.Node;
@@ -43,6 +43,10 @@ public sealed record RecordedFailover(Group Group, RecordedOutage Outage, string
             failovers.Add(new(group, outage, holder, since, Arrival: null));
         return failovers;
     }
+
+    /// <summary>An outage begins with a holder's start if nothing later is known of it. That start has ended an earlier outage.</summary>
+    private static bool IsLastSignOfService(Fact arrival, RecordedOutage outage) =>
+        arrival == outage.Facts[0] && arrival.Key.Node == outage.FormerHolder;
 
     /// <summary>A portal tells a start whose fact is overdue, and that fact may still follow.</summary>
     private static bool IsRepeated(Fact arrival, string? holder, List<Fact> since) =>

@@ -113,7 +113,7 @@ class Trial:
         for node in others:
             # Two nodes of three cannot be out of service, because they could then be switched off.
             self.cluster.run(node, "clusterportal standby --allow interruption")
-        within(DELIVERY_SECONDS, lambda: bool(self.cluster.messages(began)))
+        within(DELIVERY_SECONDS, lambda: any(message.kind == "problem" for message in self.cluster.messages(began)))
 
     def strike(self, scene: Scene) -> None:
         seen = self.seen

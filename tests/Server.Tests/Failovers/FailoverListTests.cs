@@ -153,6 +153,21 @@ public sealed class FailoverListTests
     }
 
     [Fact]
+    public void A_power_loss_before_the_owner_has_stored_its_start_is_one_failover()
+    {
+        ClusterEvent[] events =
+        [
+            Fact("lb1", Signal.Holds, SignalValue.Good, 1), Fact("lb1", Signal.Holds, SignalValue.Bad, 30),
+            Fact("lb1", Signal.Holds, SignalValue.Good, 31),
+            Event("lb1", 90_000_000, PlayedFacts.Holds("lb1", "vip", false, 29_000_000, 90_000_000)),
+            Fact("lb1", Signal.Holds, SignalValue.Good, 91), Event("lb2", 1, []),
+        ];
+
+        var starts = MemberFailovers.Of(events, Samples.Topology("web"));
+        Assert.Equal([60, 1], starts.Select(start => Math.Round(start.DowntimeHighMs!.Value / 1_000.0)));
+    }
+
+    [Fact]
     public void A_power_loss_of_all_nodes_is_no_planned_restart()
     {
         var history = WatchedHistory.Of(Pair + "power off host1\npower off host2\nafter 20 s\npower on host1, host2\nafter 30 s");
