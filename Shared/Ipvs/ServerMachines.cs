@@ -11,8 +11,6 @@ public sealed record ServerMachine(string Name, IPAddress Address, bool IsNode, 
     /// <value>A machine without an agent has no other record of being out of service.</value>
     public bool IsDrained => Servers.All(server => server.Drain);
 
-    public bool HasName => Name != Address.ToString();
-
     public bool Has(RealServer server) => IPAddress.TryParse(server.Address, out var address) && address.Equals(Address);
 }
 

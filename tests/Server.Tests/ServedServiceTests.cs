@@ -88,7 +88,7 @@ public sealed class ServedServiceTests
         var status = Directing([Port with { Completes = true }, Port with { Stalls = true, RealServer = Web2 }], down: Web2).Status
             .With("lb1", r => r with { Checks = [r.Checks[0], r.Checks[1] with { FailsSelfTest = true, Detail = "no VIP on lo" }] });
         var problem = Assert.Single(ClusterView.Of(status).Problems);
-        Assert.Equal($"Real server web2 ({Web2}) of http fails the self-test: no VIP on lo", problem.Message);
+        Assert.Equal($"Real server {Web2} of http fails the self-test: no VIP on lo", problem.Message);
         Assert.Contains("survives a reboot", problem.Remedy.Message, StringComparison.Ordinal);
         Assert.Equal("server-fails-self-test", ClusterView.Of(status).Verdict.Data["variant"]);
     }

@@ -93,13 +93,6 @@ internal sealed class DownServers(ClusterView view)
     {
         var services = Some(ports.SelectMany(port => port.Checks).Select(found => found.Check.Service));
         var detail = lead.Check.Detail;
-        if (ports.Count == 1 && lead.Machine is { HasName: true, Name: var name })
-        {
-            return lead.FailsSelfTest
-                ? (Sentence)$"Real server {name} ({lead.Endpoint}) of {services} fails the self-test: {detail}"
-                : $"Real server {name} ({lead.Endpoint}) of {services} is down: {detail}";
-        }
-
         if (ports.Count == 1)
         {
             return lead.FailsSelfTest

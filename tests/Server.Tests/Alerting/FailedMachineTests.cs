@@ -33,7 +33,7 @@ public sealed class FailedMachineTests
         var first = ClusterView.Judged(Status(Whole, [App17Ports[2]]), earlier: null);
         var all = ClusterView.Judged(Status(Whole, App17Ports), first.Problems);
 
-        Assert.Equal($"Real server app17 ({App17}:8003) of s3 is down: http 503", Assert.Single(first.Problems!).Message);
+        Assert.Equal($"Real server {App17}:8003 of s3 is down: http 503", Assert.Single(first.Problems!).Message);
         Assert.Equal($"server-down:{App17}:8003", Assert.Single(all.Problems!).Key);
     }
 

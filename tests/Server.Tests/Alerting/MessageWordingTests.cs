@@ -32,7 +32,7 @@ public sealed class MessageWordingTests
 
         var outage = AlertConditions.Of(dead, Pictures.Now, 45).Single(alert => alert.Kind == ProblemCode.ServiceDead);
 
-        Assert.Contains(". Real server web2 (192.0.2.22:80)", outage.Data["cause"], StringComparison.Ordinal);
+        Assert.Contains(". Real server 192.0.2.22:80", outage.Data["cause"], StringComparison.Ordinal);
     }
 
     [Fact]
