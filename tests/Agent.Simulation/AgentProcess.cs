@@ -39,7 +39,7 @@ public sealed partial class AgentProcess
         Core = new ClusterNode(start, machine.Now);
         Lease = new LeaseWitness(this);
         (_filter, _addresses, _programs) = (new SimulatedFilter(machine), new SimulatedAddresses(this), new SimulatedPrograms(this));
-        _needs = new HostNeeds(_addresses.Places, () => null);
+        _needs = new HostNeeds(_addresses.Places, () => null) { NewVip = PortObstacleTo };
         _gate = new VipFilterControl(_filter, _addresses, this);
         IProgramRunner programs = machine.Copy is { } copy ? new ProgramsBesideCopy(copy, _programs) : _programs;
         _groups = new GroupRunner(_addresses, _gate, _addresses, programs,

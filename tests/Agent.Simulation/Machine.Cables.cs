@@ -37,6 +37,24 @@ public sealed partial class Machine
             new HostLink("eth1", HeartbeatCarrier, Heartbeats: true, Clients: false),
         ]);
 
+    /// <value>What the switch port of the VIPs' interface drops, although it has a carrier. The first heartbeat path uses it too.</value>
+    public PortFault PortFault { get; private set; }
+
+    public void SetPortFault(PortFault fault)
+    {
+        cluster.Trace.Write(name, $"SWITCH PORT {fault}");
+        PortFault = fault;
+        foreach (var other in cluster.Machines.Where(machine => machine != this))
+        {
+            cluster.Network.Set(index, other.Index, path: 0, open: Passes(this, other));
+            cluster.Network.Set(other.Index, index, path: 0, open: Passes(other, this));
+        }
+
+        Agent?.WatchPort();
+
+        static bool Passes(Machine from, Machine to) => !from.PortFault.HasFlag(PortFault.Mute) && !to.PortFault.HasFlag(PortFault.Deaf);
+    }
+
     public void PullCables()
     {
         cluster.Trace.Write(name, $"CABLES PULLED");
@@ -75,4 +93,13 @@ public sealed partial class Machine
         HeartbeatCarrier = carrier;
         Agent?.Enqueue(Links);
     }
+}
+
+[Flags]
+public enum PortFault
+{
+    None = 0,
+    Deaf = 1,
+    Mute = 2,
+    Silent = Deaf | Mute,
 }

@@ -16,6 +16,8 @@ public sealed partial class Machine
     /// <summary>A client gets an answer from this machine, or would but for a carrier that the VIP does not track.</summary>
     public bool Serves(IpResource vip)
     {
+        if (PortFault != PortFault.None)
+            return false;
         if (vip.OnEveryMember)
             return Link == LinkState.Up && Healthy && Agent!.Anycast.Contains(vip.Address, StringComparer.Ordinal);
         return (Link == LinkState.Up || (Link == LinkState.NoCarrier && vip.TrackCarrier == false))

@@ -21,7 +21,7 @@ const string Usage = """
       --drbd: a client writes to a DRBD resource, and every promoted copy must have all acknowledged writes
               that the operator has not given up
       --database: a client writes to a promotable clone, and every promoted copy must have all acknowledged rows
-      --pauses: only the pauses of the network with which each history ends
+      --pauses: only the pauses of the network and the dead switch ports with which each history ends
     --log adds every step of every machine to --seed and --play, --packets every packet.
     """;
 

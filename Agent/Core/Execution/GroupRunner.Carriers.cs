@@ -23,17 +23,17 @@ public sealed partial class GroupRunner
     }
 
     /// <summary>Unanswered probes prove less than a lost carrier, so a group fails only if another node can do better.</summary>
-    public void PortDied(string name, ClusterTopology topology)
+    public void PortChanged(string name, bool isDead, ClusterTopology topology)
     {
-        _deadPorts.Add(name);
-        LoseLink(name, topology);
-    }
-
-    /// <summary>The probes also end when the carrier goes, and that loss must stay in force.</summary>
-    public void PortBack(string name)
-    {
-        if (_deadPorts.Remove(name))
+        if (isDead)
+        {
+            _deadPorts.Add(name);
+            LoseLink(name, topology);
+        }
+        else if (_deadPorts.Remove(name)) // the probes also end when the carrier goes, and that loss must stay in force
+        {
             CarrierBack(name);
+        }
     }
 
     /// <summary>

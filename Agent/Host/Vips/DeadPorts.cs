@@ -10,13 +10,11 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
-/// Finds out, when heartbeats go missing, whether the switch port behind this node's VIPs drops frames although it has a carrier.
-/// See "Dead switch ports" in docs/dev/protocol.md. Safe from any thread.
+/// Probes the interfaces of this node's VIPs when heartbeats go missing, and carries out what each <see cref="SwitchPort"/> decides.
+/// Safe from any thread.
 /// </summary>
 internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, AddressKeeper keeper) : IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
-
     /// <summary>How often the routers are looked up, and asked whether they answer probes at all.</summary>
     private static readonly TimeSpan SurveyInterval = TimeSpan.FromMinutes(1);
 
@@ -26,29 +24,18 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
     private bool _isLooking;
     private ClusterTopology? _surveyedIn;
     private Instant _surveyAt;
-    private volatile Contact _contact;
+    private volatile PeerReach _reach;
 
     /// <summary>Only the worker uses it.</summary>
-    private List<SwitchPort> _ports = [];
+    private List<ProbedPort> _ports = [];
 
     /// <summary>By VIP. Replaced, never changed.</summary>
     private volatile Dictionary<IPAddress, (ConditionState State, string Link)> _obstacles = [];
 
-    private enum Contact
-    {
-        Whole,
-
-        /// <summary>A peer is heard, but not on all paths.</summary>
-        Partial,
-
-        /// <summary>One vote is enough, and the peer is overdue.</summary>
-        Alone,
-    }
-
     /// <summary>Does not wait.</summary>
     public void Hear(NodeReport report, ClusterTopology topology)
     {
-        _contact = ContactIn(report, topology);
+        _reach = PeerContact.ReachIn(report, topology);
         lock (_lock)
         {
             if (report.Peers.Any(peer => peer.Up) && _obstacles.Count == 0 && IsSurveyDue(topology))
@@ -58,7 +45,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
                 (_worker ??= new("switch ports")).Post(() => Survey(topology));
             }
 
-            if (_contact == Contact.Whole || _isLooking || _worker is null)
+            if (_reach == PeerReach.Whole || _isLooking || _worker is null)
                 return;
             _isLooking = true;
             var workedAt = LeaseClock.Now - TimeToNotice(report, topology.Timing);
@@ -80,18 +67,10 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
 
     public void Dispose() => _worker?.Dispose();
 
-    private static Contact ContactIn(NodeReport report, ClusterTopology topology)
-    {
-        if (PeerContact.IsOverdue(report, topology))
-            return Contact.Alone;
-        var paths = report.Peers.Where(peer => peer.Up).SelectMany(peer => peer.Paths);
-        return paths.Any(path => path.State is PathState.Down or PathState.ReceiveOnly) ? Contact.Partial : Contact.Whole;
-    }
-
     /// <summary>A peer is overdue after its first missed heartbeat, but a path or a peer is down only after a deadtime.</summary>
     private TimeSpan TimeToNotice(NodeReport report, Timing timing)
     {
-        var isOnlyOverdue = _contact == Contact.Alone && report.Peers.Any(peer => peer.Up);
+        var isOnlyOverdue = _reach == PeerReach.Alone && report.Peers.Any(peer => peer.Up);
         return TimeSpan.FromMilliseconds((2 * timing.KeepaliveMs) + (isOnlyOverdue ? 0 : timing.DeadtimeMs));
     }
 
@@ -109,7 +88,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
             var known = _ports.ConvertAll(port => port.Link.Router);
             var links = RouterLink.AllOf(state.Node, topology, state.Host.Kernel, client);
             _ports = [.. links.Where(link => link.RouterAnswers(client) || (known.Contains(link.Router) && !link.NeighbourAnswers(client)))
-                .Select(link => new SwitchPort(link))];
+                .Select(link => new ProbedPort(link, new()))];
         }
         catch (KernelException)
         {
@@ -121,51 +100,38 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
     private void Look(ClusterTopology topology, Instant lastSample)
     {
         var began = LeaseClock.Now;
-        var contact = _contact;
+        var reach = _reach;
         foreach (var port in _ports)
         {
-            Probe(port, contact);
-            TellLoop(port, isDead: port.IsDead && contact == Contact.Partial);
+            var miss = reach == PeerReach.Whole ? null : Probe(port.Link);
+            if (port.State.Note(miss, reach, LeaseClock.Now) is { } isDead)
+                state.Loop.Current?.PortChanged(port.Link.Name, isDead);
         }
 
         _signals.Sample(_ports, topology, lastSample, LeaseClock.Now);
 
         // In this order, a quiet VIP still has its obstacle, so another look follows and ends the quiet.
-        Publish(isAlone: _contact == Contact.Alone);
-        keeper.KeepQuiet(_ports.Where(port => port.IsQuiet).SelectMany(port => port.Link.Vips).ToHashSet());
+        Publish(isAlone: _reach == PeerReach.Alone);
+        keeper.KeepQuiet(_ports.Where(port => port.State.IsQuiet(LeaseClock.Now)).SelectMany(port => port.Link.Vips).ToHashSet());
         lock (_lock)
         {
-            _isLooking = _ports.Count > 0 && (_contact != Contact.Whole || _obstacles.Count > 0);
+            _isLooking = _ports.Count > 0 && (_reach != PeerReach.Whole || _obstacles.Count > 0);
             if (_isLooking)
-                _worker!.PostAt(LeaseClock.Now + Pause, () => Look(topology, began));
+                _worker!.PostAt(LeaseClock.Now + SwitchPort.Pause, () => Look(topology, began));
         }
     }
 
-    private void Probe(SwitchPort port, Contact contact)
+    private MissedProbe? Probe(RouterLink link)
     {
-        if (contact == Contact.Whole)
-        {
-            port.EndSilence();
-            return;
-        }
-
         try
         {
             using var client = openClient();
-            port.Probe(client, isAlone: contact == Contact.Alone);
+            return link.Probe(client);
         }
         catch (KernelException)
         {
-            port.EndSilence(); // the interface is down or gone, which the node knows anyway
+            return null; // the interface is down or gone, which the node knows anyway
         }
-    }
-
-    /// <summary>A death is repeated, because a group may have started here since.</summary>
-    private void TellLoop(SwitchPort port, bool isDead)
-    {
-        if (isDead || port.IsReported)
-            state.Loop.Current?.PortChanged(port.Link.Name, isDead);
-        port.IsReported = isDead;
     }
 
     private void Publish(bool isAlone)
@@ -173,7 +139,7 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
         var served = keeper.Held.Where(keeper.Serves).Select(place => place.Address).ToHashSet();
         var found = from port in _ports
                     from vip in port.Link.Vips
-                    let condition = port.StateFor(wouldStartAlone: isAlone && !served.Contains(vip))
+                    let condition = port.State.StateFor(wouldStartAlone: isAlone && !served.Contains(vip), LeaseClock.Now)
                     where condition is not null
                     select (Vip: vip, Obstacle: (condition.Value, port.Link.Name));
         var before = _obstacles;
@@ -182,3 +148,5 @@ internal sealed class DeadPorts(StatePart state, Func<IVipClient> openClient, Ad
             state.Conditions.RaiseSoon();
     }
 }
+
+internal sealed record ProbedPort(RouterLink Link, SwitchPort State);

@@ -13,9 +13,9 @@ namespace ClusterPortal.Agent.Host.Vips;
 internal sealed class PortSignals(SignalLog log)
 {
     /// <param name="lastSample">When the ports last were as the previous call has said, or else worked.</param>
-    public void Sample(IReadOnlyList<SwitchPort> ports, ClusterTopology topology, Instant lastSample, Instant now)
+    public void Sample(IReadOnlyList<ProbedPort> ports, ClusterTopology topology, Instant lastSample, Instant now)
     {
-        var cutOff = ports.Where(port => port.IsSilent).SelectMany(port => port.Link.Vips).ToHashSet();
+        var cutOff = ports.Where(port => port.State.IsSilent).SelectMany(port => port.Link.Vips).ToHashSet();
         foreach (var group in topology.Groups)
         {
             var isCutOff = cutOff.Overlaps(group.Resources.OfType<IpResource>().Select(vip => IPAddress.Parse(vip.Address)));

@@ -1,4 +1,5 @@
 using System.Net;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Topology;
@@ -44,8 +45,15 @@ internal sealed record RouterLink(
     /// <summary>The router is asked twice, because a frame may be lost.</summary>
     public bool NeighbourAnswers(IVipClient client) => AnyAnswers(client, [Router]) || AnyAnswers(client, [Router, .. Peers]);
 
+    /// <summary>Null: nothing speaks against the switch port.</summary>
+    public MissedProbe? Probe(IVipClient client)
+    {
+        var before = Path(client)?.Received;
+        return NeighbourAnswers(client) || Path(client) is not { } after ? null : new(before, after.Received);
+    }
+
     /// <summary>Null: the interface has lost its carrier, or the default route is another by now.</summary>
-    public ClientPath? Path(IVipClient client) => client.PathsTo(FarAway).FirstOrDefault(path =>
+    private ClientPath? Path(IVipClient client) => client.PathsTo(FarAway).FirstOrDefault(path =>
         path is { Link.Carrier: true } && path.Link.Name == Name && Router.Equals(path.Gateway) && Source.Equals(path.Source));
 
     private static bool IsWatched(IpResource vip, Group group) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 

@@ -61,6 +61,7 @@ internal static class HistoryDraw
             DisturbDelivery(tale, own, cluster);
         ForkDraw.Append(tale, plan);
         PauseDraw.Append(tale, plan);
+        PortDraw.Append(tale, plan);
         return tale.Text();
     }
 

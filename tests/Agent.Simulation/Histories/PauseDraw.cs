@@ -31,6 +31,7 @@ internal sealed class PauseDraw(Tale tale, Prng random)
     {
         var alone = new Tale($"Drawn from seed {plan.Seed}.", ["3 nodes"]);
         Append(alone, plan);
+        PortDraw.Append(alone, plan);
         return alone.Text();
     }
 

@@ -21,7 +21,7 @@ public sealed record Plan(ulong Seed)
     /// <value>See <see cref="DatabaseDraw"/>.</value>
     public bool Database { get; init; }
 
-    /// <value>Only the end of the seed's run: see <see cref="PauseDraw"/>.</value>
+    /// <value>Only the end of the seed's run: see <see cref="PauseDraw"/> and <see cref="PortDraw"/>.</value>
     public bool Pauses { get; init; }
 
     /// <value>Storms begin until then; the last one is told to its end.</value>

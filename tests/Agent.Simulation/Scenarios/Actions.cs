@@ -215,6 +215,9 @@ internal static class Actions
             s.Tell(a[0], s.Cluster[a[0]].PortalAnswer = new PortalRevoked(s.Cluster.Revisions.Count)));
         known.Add("the portal welcomes {node}", (s, a) => s.Tell(a[0], new PortalAccepted()));
         known.Add("the cables of {node} are back, and forward after {time...}", (s, a) => s.Cluster[a[0]].PlugCables(Words.Time(a[1])));
+        known.Add("the switch port is {fault} on {nodes...}", (s, a) =>
+            Each(a[1], node => s.Cluster[node].SetPortFault(Enum.Parse<PortFault>(a[0], ignoreCase: true))));
+        known.Add("the switch port works again on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].SetPortFault(PortFault.None)));
         known.Add("the cross-over cable loses its carrier on {node}", (s, a) => s.Cluster[a[0]].SetHeartbeatCarrier(false));
         known.Add("the cross-over cable has a carrier on {node}", (s, a) => s.Cluster[a[0]].SetHeartbeatCarrier(true));
     }

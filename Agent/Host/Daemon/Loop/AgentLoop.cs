@@ -150,13 +150,7 @@ public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
         _groups.CarrierLost(link.Name, _topology);
     });
 
-    public void PortChanged(string link, bool isDead) => _inbox.Post(() =>
-    {
-        if (isDead)
-            _groups.PortDied(link, _topology);
-        else
-            _groups.PortBack(link);
-    });
+    public void PortChanged(string link, bool isDead) => _inbox.Post(() => _groups.PortChanged(link, isDead, _topology));
 
     /// <summary>
     /// Ends this loop between two steps and answers what another process needs to go on from there; null, and the loop goes on, when something is being
