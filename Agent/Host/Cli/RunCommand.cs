@@ -59,8 +59,8 @@ internal static partial class RunCommand
             if (parsed.GetValue(fromFile.Once))
                 return await fromFile.ApplyOnceAsync(parsed, parsed.GetRequiredValue(directory), time, cancel);
             NativeHeap.LimitArenas();
-            ThreadKeeper.Begin();
             using var stop = new StopSignals();
+            ThreadKeeper.Begin(); // by now the thread for signals exists too
             AgentSettings Read() => SettingsOption.Read(parsed.GetValue(config), parsed.GetRequiredValue(directory)).With(
                 parsed.GetValue(watchdog), parsed.GetResult(seconds) is { Implicit: false } ? parsed.GetValue(seconds) : null)
                 .WithFiles(parsed.GetValue(fromFile.Topology), parsed.GetValue(fromFile.Secret));

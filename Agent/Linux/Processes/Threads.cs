@@ -134,6 +134,7 @@ public static class Threads
 
     private static void Serve((string Name, Action Run)? first)
     {
+        Niceness.FavourThisThread();
         for (var next = first ?? Next(); next is { } work; next = Next())
         {
             Thread.CurrentThread.Name = work.Name;

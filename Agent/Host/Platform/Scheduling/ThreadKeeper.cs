@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using ClusterPortal.Agent.Linux.Processes;
 
 namespace ClusterPortal.Agent.Host.Platform.Scheduling;
@@ -28,6 +29,8 @@ internal static class ThreadKeeper
         var size = Math.Clamp(Environment.ProcessorCount, 4, 8);
         SetPool(size);
         StartRuntimeThreads();
+        if (!RuntimeFeature.IsDynamicCodeSupported) // a build that compiles as it runs would starve its machine
+            Niceness.FavourAllThreads();
         _ = Threads.Start("threads", () => Watch(size));
         Threads.KeepSpares();
     }
@@ -65,8 +68,14 @@ internal static class ThreadKeeper
         ThreadPool.SetMinThreads(size, 1);
         var filled = new TaskCompletionSource();
         for (var thread = 0; thread < size; thread++)
-            ThreadPool.UnsafeQueueUserWorkItem(_ => filled.Task.Wait(), state: null);
+            ThreadPool.UnsafeQueueUserWorkItem(_ => Occupy(filled.Task), state: null);
         SpinWait.SpinUntil(() => ThreadPool.ThreadCount >= size, LongestFilling);
         filled.SetResult();
+    }
+
+    private static void Occupy(Task filled)
+    {
+        Niceness.FavourThisThread();
+        filled.Wait();
     }
 }
