@@ -27,6 +27,20 @@ public sealed class ServedYieldTests
     public void A_repaired_node_is_tried_again_without_an_operator_when_the_other_breaks() =>
         Assert.Equal([1, 0], Day(2, failback: false, (node, second) => node == (second < 3_600 ? 1 : 0)).Select(move => move.To));
 
+    [Fact]
+    public void A_repair_ends_the_mark_but_not_the_wait_before_the_next_move()
+    {
+        var now = new Instant(TimeSpan.TicksPerHour);
+        var outage = new ServedFacts("web", ServedYield.MarkOf("web", Sentence.Verbatim("no answer")));
+        var yielded = new ServedYield("web", 1, Instant.Past).AsOwner(outage, now);
+        Assert.NotNull(yielded.AsStandby(new("web", IsServed: true), now).Mark);
+
+        var repaired = yielded.AsStandby(new("web", IsServed: true) { IsRepaired = true }, now);
+
+        Assert.Null(repaired.Mark);
+        Assert.Null(repaired.AsOwner(outage, now).Mark);
+    }
+
     private static List<(int Second, int To)> Day(int count, bool failback, Func<int, int, bool> answers)
     {
         var nodes = Enumerable.Range(0, count).Select(_ => new ServedYield("web", 1, Instant.Past)).ToList();

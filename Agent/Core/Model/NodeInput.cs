@@ -133,7 +133,11 @@ public sealed record CleanupRequested(string Group, bool KeepsYield = false) : N
 /// <param name="OwnerIsStuck">The owner has just yielded, and the coordinator has no other node for the group.</param>
 public sealed record ServedFacts(
     string Group, ConditionReport? Failure = null, bool IsServed = false, bool PeerBacksOff = false, bool OwnerIsStuck = false)
-    : NodeInput;
+    : NodeInput
+{
+    /// <value>The owner's test of this node's ports has failed since the yield, and passes again.</value>
+    public bool IsRepaired { get; init; }
+}
 
 /// <summary>For a prediction: the fail counts that the real node has reported.</summary>
 /// <param name="StandbyResource">As in <see cref="MembershipReport.StandbyResource"/>.</param>

@@ -39,7 +39,10 @@ public sealed record ServedYield(string Group, uint Boot, Instant BackOffEnds, i
         return this with { Mark = facts.Failure, Doublings = doublings, BackOffEnds = now + (FirstBackOff * (1 << doublings)) };
     }
 
-    /// <summary>When the owner has yielded too and has nowhere to go, this node is worth another try.</summary>
-    internal ServedYield AsStandby(ServedFacts facts, Instant now) =>
-        facts is { OwnerIsStuck: true, Failure: not null } && !IsBackingOff(now) ? this with { Mark = null } : this;
+    /// <summary>This node is worth another try after its repair, or when the owner has yielded too and has nowhere to go.</summary>
+    internal ServedYield AsStandby(ServedFacts facts, Instant now)
+    {
+        var isNeeded = facts is { OwnerIsStuck: true, Failure: not null } && !IsBackingOff(now);
+        return facts.IsRepaired || isNeeded ? this with { Mark = null } : this;
+    }
 }

@@ -24,6 +24,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     private readonly ErrorGuard _guard = new("find out whether the groups are served", log);
     private volatile ClusterTopology? _topology;
     private Worker? _worker;
+    private PortRepairs? _repairs;
 
     /// <value>The groups of which this node reaches a real server.</value>
     public Func<IReadOnlyList<string>> ReachesServers { get; init; } = () => [];
@@ -79,7 +80,8 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     {
         foreach (var facts in _guard.Run(Observe, failed: _ => []))
         {
-            if (facts.Failure is not null || (facts.IsServed && IsMarked(facts.Group))) // anything else would only wake the loop
+            var mayEndMark = (facts.IsServed || facts.IsRepaired) && IsMarked(facts.Group);
+            if (facts.Failure is not null || mayEndMark) // anything else would only wake the loop
                 tell(facts);
         }
 
@@ -90,6 +92,8 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     {
         var topology = _topology!;
         var own = report();
+        _repairs ??= new(own.Node);
+        _repairs.KeepOnly(group => IsMarked(group) && !own.Runs(group));
         var groups = Watched(topology).Select(group => group.Name).Where(group => own.Runs(group) || IsMarked(group)).ToList();
         if (groups.Count == 0)
             return [];
@@ -120,8 +124,10 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
             down = null;
         var backingOff = answers.Where(one => one.Value.BacksOff?.Contains(group, StringComparer.Ordinal) == true)
             .Select(one => one.Key).ToList();
+        var ofOwner = view.OwnerOf(group) is { } active && active != own.Node ? view.ReportOf(active)?.PortTests : null;
         return new(group)
         {
+            IsRepaired = _repairs!.AreComplete(group, ofOwner ?? []),
             Failure = down is null ? null : ServedYield.MarkOf(group, ReasonOf(down, own.Node)) with { Since = own.At },
             IsServed = !waits && all.Exists(one => one.State == ServedState.Served) && all.TrueForAll(one => one.FailsFor.Count == 0),
             PeerBacksOff = backingOff.Count > 0,
