@@ -26,7 +26,9 @@ public sealed record FailoverStory
     /// <value>With the cause condition: the one that had failed on the former owner. Null: none is known.</value>
     public string? Condition { get; init; }
 
-    /// <value>What that condition reported, such as "connection refused". With the cause watched: the former owner's fault.</value>
+    /// <value>
+    /// What that condition reported, such as "connection refused". With the cause group-failed or watched: the former owner's fault.
+    /// </value>
     public string? ConditionError { get; init; }
 
     /// <value>When the first event of the failover happened.</value>

@@ -80,7 +80,7 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
         var caused = story with { Cause = OrderedCause(failover) ?? UnorderedCause(failover) };
         var explained = Standstill.Explain(caused, failover.FirstOrder, events);
         var earlier = events.Where(e => failover.Arrival is null || e.Order <= failover.Arrival.Order).OrderBy(e => e.Order);
-        return explained.WithCondition(explained.ConditionFailureAmong(earlier));
+        return failover.AddFaultTo(explained.WithCondition(explained.ConditionFailureAmong(earlier)));
     }
 
     private string UnorderedCause(RecordedFailover failover)

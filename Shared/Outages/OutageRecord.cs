@@ -71,7 +71,7 @@ public sealed class OutageRecord
         var ofGroup = all[Subjects.Group(group.Name)].Where(change => service is null || change.Key.Part != SignalKey.OnlyVips);
         var changes = ofGroup.Concat(all[service ?? ""]).OrderBy(one => one.Bracket.To.Place).ToList();
         var tests = Failure.Of(changes, Signal.Answers);
-        var gaps = HolderGaps.Of(changes, clocks).ConvertAll(gap => Widening.ByChecks(Narrowing.ByChecks(gap, tests), tests));
+        var gaps = HolderGaps.Of(changes, clocks).ConvertAll(gap => Widening.ByTests(Narrowing.ByChecks(gap, tests), tests));
         if (!group.OnEveryMember && group.DeliveredVips().Any())
             gaps = gaps.ConvertAll(gap => UntilAnswered(gap, changes));
         var shown = Failure.Of(changes, Signal.Served).Select(outage => Narrowing.OfStatus(outage, tests, gaps).AsGap());

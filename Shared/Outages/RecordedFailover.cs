@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Outages;
@@ -16,10 +17,18 @@ public sealed record RecordedFailover(Group Group, RecordedOutage Outage, string
     /// <value>Other software has started the group.</value>
     public bool IsWatched => Arrival?.IsWatched == true;
 
-    /// <value>The <see cref="Contracts.NodeEvent.Order"/> of its oldest fact.</value>
+    /// <value>The <see cref="NodeEvent.Order"/> of its oldest fact.</value>
     public long FirstOrder => Facts.Min(fact => fact.Order);
 
     public DateTimeOffset StartedAt => Facts[0] == Outage.Facts[0] ? Outage.From : Facts[0].Source?.At ?? Outage.From;
+
+    /// <summary>Says which resource has failed and how, if that is the story's cause.</summary>
+    public FailoverStory AddFaultTo(FailoverStory story)
+    {
+        var failures = Facts.Where(fact => fact is { Key.Signal: Signal.Works, Value: SignalValue.Bad } && fact.Key.Node == From);
+        var words = failures.Where(fact => fact.Key.Part == SignalKey.Resources).Select(fact => fact.Said(FactEvent.Detail));
+        return story.Cause == OrderCause.ResourceFailed ? story with { ConditionError = words.FirstOrDefault() } : story;
+    }
 
     /// <summary>Oldest first. There is none if the outage has ended without a start, as when a condition recovers.</summary>
     public static List<RecordedFailover> Of(Group group, RecordedOutage outage)

@@ -39,6 +39,9 @@ public readonly record struct SignalKey(Signal Signal, string Node, string Subje
     /// <summary>Begins the part of a condition, which its name follows.</summary>
     public const string Condition = "condition ";
 
+    /// <summary>The part of the monitors of a group's resources.</summary>
+    public const string Resources = "resources";
+
     /// <summary>The part of the switch port behind a group's VIPs.</summary>
     public const string SwitchPort = "switch port";
 

@@ -7,7 +7,7 @@ internal static class Widening
     private const long LongestLeadUs = 60_000_000;
 
     /// <summary>Adds the time before a stop in which an observer's test already failed. It counts as unknown time.</summary>
-    public static Gap ByChecks(Gap gap, IReadOnlyList<Failure> tests)
+    public static Gap ByTests(Gap gap, IReadOnlyList<Failure> tests)
     {
         if (gap is not { IsOutage: true, Changes: [{ Key.Signal: Signal.Holds }, ..] })
             return gap;

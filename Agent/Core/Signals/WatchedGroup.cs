@@ -8,8 +8,6 @@ namespace ClusterPortal.Agent.Core.Signals;
 /// <summary>Turns one group's presence on this node into its signal <c>holds</c>, and its resources' failures into <c>works</c>.</summary>
 internal sealed class WatchedGroup(SignalLog log, string name)
 {
-    private const string Resources = "resources";
-
     /// <summary>A monitor reports a failure only once. If the cluster leaves the group alone, only its tests can tell more.</summary>
     private static readonly TimeSpan LongestReaction = TimeSpan.FromSeconds(5);
 
@@ -17,7 +15,7 @@ internal sealed class WatchedGroup(SignalLog log, string name)
     private static readonly TimeSpan MonitorsBegin = TimeSpan.FromSeconds(1);
 
     private readonly SignalKey _holds = new(Signal.Holds, log.Node, Subjects.Group(name));
-    private readonly SignalKey _works = new(Signal.Works, log.Node, Subjects.Group(name), Resources);
+    private readonly SignalKey _works = new(Signal.Works, log.Node, Subjects.Group(name), SignalKey.Resources);
 
     /// <summary>The last value that was certain, and until when; null before the first sample.</summary>
     private (SignalValue Value, Instant Until)? _certain;
@@ -38,7 +36,7 @@ internal sealed class WatchedGroup(SignalLog log, string name)
 
     public Presence Presence { get; private set; } = Presence.Partial;
 
-    public static bool Samples(SignalKey key) => key is { Signal: Signal.Holds } or { Signal: Signal.Works, Part: Resources };
+    public static bool Samples(SignalKey key) => key is { Signal: Signal.Holds } or { Signal: Signal.Works, Part: SignalKey.Resources };
 
     public void Fail(SignalValue value, Instant wellAt, Instant now, string detail, bool mayHeal)
     {

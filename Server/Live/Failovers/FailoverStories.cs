@@ -56,7 +56,8 @@ internal static class FailoverStories
     {
         if (facts.Overruling(scene) is { } failover)
             return facts.Tell(failover) with { Id = scene.First.Id };
-        var story = Standstill.Explain(facts.WithDowntime(Tell(scene, now), scene), scene.First.Order, scene.History);
+        var told = Standstill.Explain(facts.WithDowntime(Tell(scene, now), scene), scene.First.Order, scene.History);
+        var story = facts.FailoverOf(scene.Started)?.AddFaultTo(told) ?? told;
         var awaitsFacts = story.DowntimeMs is null && Math.Abs(now - (scene.Started?.Order ?? 0)) < FactsMicroseconds
             && scene.End == scene.History.Count && facts.MayFollow(scene);
         return awaitsFacts ? story with { Finished = false } : story;

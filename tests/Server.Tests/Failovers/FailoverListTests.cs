@@ -175,6 +175,20 @@ public sealed class FailoverListTests
         AssertBothList([.. history.Events, .. history.Facts], history.Topology, "host1 to host1: node-dead");
     }
 
+    [Fact]
+    public void A_failed_resource_is_named_with_its_error_in_both_modes()
+    {
+        var history = WatchedHistory.Of(Pair + "the link goes down on host1\nafter 20 s");
+        List<ClusterEvent> events = [.. history.Events, .. history.Facts];
+
+        var onNodes = MemberFailovers.Of(events, history.Topology)[0];
+        var onPortal = Held([.. events], history.Topology).Failovers(most: 20, history.Events[^1].At)[0];
+
+        Assert.Equal(OrderCause.ResourceFailed, onNodes.Cause);
+        Assert.Matches("has failed on host1: .*no carrier", onNodes.ConditionError);
+        Assert.Equal((onNodes.Cause, onNodes.ConditionError), (onPortal.Cause, onPortal.ConditionError));
+    }
+
     [Theory]
     [InlineData(5, true)]
     [InlineData(90, false)]
