@@ -19,6 +19,9 @@ internal sealed class HostForwarding(string node, IKernel kernel, ForwardingKeep
     private volatile IReadOnlyList<Sentence> _trouble = [];
     private bool _isPlanStale;
 
+    /// <summary>The plan names interfaces, and one may be renamed without a change of its addresses.</summary>
+    private HashSet<(string Interface, IPAddress Address)> _places = [];
+
     /// <value>Readable from any thread.</value>
     public IReadOnlySet<IPAddress> OwnAddresses => _own;
 
@@ -60,9 +63,11 @@ internal sealed class HostForwarding(string node, IKernel kernel, ForwardingKeep
 
     private void UpdatePlan()
     {
-        var own = kernel.Addresses.List().Select(one => one.Address).ToFrozenSet();
-        if (!_isPlanStale && own.SetEquals(_own))
+        var places = kernel.Addresses.List().Select(one => (one.Interface, one.Address)).ToHashSet();
+        if (!_isPlanStale && places.SetEquals(_places))
             return;
+        var own = places.Select(one => one.Address).ToFrozenSet();
+        _places = places;
         _own = own;
         _removals.YieldTo(_services, own);
         var interfaces = new Dictionary<IPAddress, string?>();

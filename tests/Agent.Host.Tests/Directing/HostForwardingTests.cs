@@ -112,6 +112,22 @@ public sealed class HostForwardingTests : IDisposable
         Assert.Equal("0", _kernel.Settings.Read("net/ipv4/ip_forward"));
     }
 
+    [Fact]
+    public void A_director_follows_its_address_to_another_interface()
+    {
+        _role = NodeRole.Director;
+        Follow(second: 0, Service(Other));
+        var address = new InterfaceAddress("eth0", IPAddress.Parse(Own.Address), 24);
+
+        _kernel.Addresses.Remove(address);
+        _kernel.SetLink(new Link(3, "ens3", PhysicalAddress.Parse("020000000001"), true, true, false));
+        _kernel.Addresses.Set(address with { Interface = "ens3" }, lifetime: null);
+        _kernel.Settings.Write("net/ipv4/conf/ens3/send_redirects", "1");
+        PassTo(second: 1);
+
+        Assert.Equal("0", _kernel.Settings.Read("net/ipv4/conf/ens3/send_redirects"));
+    }
+
     public void Dispose() => _kernel.Dispose();
 
     private static Instant At(int second) => new(TimeSpan.FromSeconds(second).Ticks);

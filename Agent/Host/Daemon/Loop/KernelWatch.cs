@@ -30,6 +30,7 @@ public sealed partial class KernelWatch : IDisposable
     private readonly Dictionary<int, string> _names = [];
     private ClusterTopology _topology;
     private string _hardware = "";
+    private bool _isLearningDue;
     private IReadOnlyList<string> _warnings = [];
 
     public KernelWatch(IKernel kernel, AgentLoop loop, string node, ClusterTopology topology, ILogger<KernelWatch> log)
@@ -82,6 +83,8 @@ public sealed partial class KernelWatch : IDisposable
         if (link.Up)
             _names[link.Index] = link.Name;
         Tell(link);
+        if (link is { Up: true, Carrier: true } && _uses.LacksLink && !Interlocked.Exchange(ref _isLearningDue, true))
+            _worker.Post(Learn); // this may be the missing one under its new name
     }
 
     private void Tell(Link link)
@@ -98,6 +101,7 @@ public sealed partial class KernelWatch : IDisposable
 
     private void Learn()
     {
+        Volatile.Write(ref _isLearningDue, false);
         Try(() =>
         {
             Volatile.Write(ref _warnings, PathWires.Warnings(_topology, _node, _kernel.Links.List(), _kernel.Addresses.List()));

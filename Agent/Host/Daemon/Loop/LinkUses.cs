@@ -20,6 +20,16 @@ internal sealed class LinkUses(IKernel kernel, string node, Action<LinksChanged>
     private Dictionary<string, string> _needs = new(StringComparer.Ordinal);
     private List<HostLink> _told = [];
 
+    /// <value>An interface for heartbeats or clients has no carrier, or is gone.</value>
+    public bool LacksLink
+    {
+        get
+        {
+            lock (_lock)
+                return _told.Exists(link => !link.Carrier && (link.Heartbeats || link.Clients));
+        }
+    }
+
     /// <summary>Before the loop learns of the change in any other way, because that may restart a failed group.</summary>
     public void Changed(Link link)
     {
