@@ -23,8 +23,6 @@ The verbs with real agents, peers or guests need root. "./portal test NAME" runs
                     follow the PostgreSQL guide with versions 13 and 18, in both layouts of the settings
   faults [PATTERN] [OPTION...]
                     play the fault table's cells, resuming where the last run ended; --help lists the options
-  standbys [all|pair|lvs|postgresql [FAULTS]]
-                    break a standby, cut the owner's power, and compare the status with a client; FAULTS is a pattern of names
   compose           run the commands of docker-compose.yml with Docker
   fuzz [MINUTES]    fuzz the importers with AFL++ (default: 10 minutes)
 TEXT
@@ -35,7 +33,7 @@ soak() {
   [ $# -eq 0 ] || shift
   case $kind in
     routed) prepare_machine ;;
-    pacemaker | machines | starts | fuzz | databases | postgresql | faults | standbys | compose) enter_peer_layer ;;
+    pacemaker | machines | starts | fuzz | databases | postgresql | faults | compose) enter_peer_layer ;;
   esac
   case $kind in
     help | -h | --help) soak_usage ;;
@@ -47,7 +45,6 @@ soak() {
     databases) soak_databases "$@" ;;
     postgresql) soak_postgresql "$@" ;;
     faults) soak_faults "$@" ;;
-    standbys) soak_standbys "$@" ;;
     compose) soak_compose ;;
     routed) soak_routed ;;
     *) soak_usage >&2; fail "There is no verb \"soak $kind\"." ;;

@@ -3,6 +3,7 @@ import json
 import re
 import subprocess
 import time
+from collections.abc import Callable
 from datetime import datetime
 from typing import Any
 
@@ -13,6 +14,17 @@ from setups import PORTAL, VIP, Setup
 
 COMMAND_SECONDS = 180
 QUESTION_SECONDS = 10
+# A problem or its end is sent when it has lasted 15 s, and an event after a few seconds.
+DELIVERY_SECONDS = 30
+
+
+def within(seconds: float, condition: Callable[[], bool]) -> bool:
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(1)
+    return True
 
 
 def is_since(moment: str, began: float) -> bool:
@@ -85,6 +97,10 @@ class Cluster:
         deliveries = map(json.loads, self.run("client", "cat /run/inbox").splitlines())
         messages = [read_delivery(delivery, began) for delivery in deliveries if delivery["at"] >= began]
         return [message for message in messages if message]
+
+    def await_alert(self, began: float) -> None:
+        """It gives up silently, because a missing alert is for the judge."""
+        within(DELIVERY_SECONDS, lambda: any(message.kind == "problem" for message in self.messages(began)))
 
     def fenced(self) -> list[str]:
         """By the BMCs' own log."""

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from cluster import Cluster
+from cluster import Cluster, within
 from disks import Disks
 from guest import Guest
 from page import Failure
@@ -42,7 +42,7 @@ ENDS_SERVICE = Cost(Loss.WHILE, Loss.BREAKS)
 
 
 class Scene:
-    def __init__(self, cluster: Cluster, disks: Disks, node: str, other: str, seconds: float) -> None:
+    def __init__(self, cluster: Cluster, disks: Disks, node: str, other: str, seconds: float, problems: list[str]) -> None:
         self.cluster = cluster
         self.lab = cluster.lab
         self.service = cluster.setup.service
@@ -50,9 +50,11 @@ class Scene:
         self.host = cluster.lab.host(node)
         self.other = cluster.lab.host(other)
         self.seconds = seconds
+        self.problems = problems  # the status should show one of them
         self.is_guest = isinstance(self.host, Guest)
         self.init = "" if self.is_guest else self.host.init()
-        self.repair_began = time.monotonic()
+        self.began = time.monotonic()
+        self.repair_began = self.began
 
     def path(self, name: str) -> Path:
         """A file of the struck machine."""
@@ -74,6 +76,16 @@ class Scene:
         """Waits for the fault's time."""
         time.sleep(self.seconds)
         self.repair_began = time.monotonic()
+
+    def last_until_alerted(self) -> None:
+        """For a fault that is found only by a test that runs seldom."""
+        if within(self.seconds, self.shows_problem):
+            self.cluster.await_alert(self.began)
+        self.repair_began = time.monotonic()
+
+    def shows_problem(self) -> bool:
+        status = self.cluster.status(self.cluster.desk(self.host.name))
+        return any(problem.code in self.problems for problem in status.problems)
 
     def last_while_running(self) -> None:
         """For a fault that a power cycle cures."""
@@ -104,6 +116,7 @@ class Fault:
     is_stun: bool = False
     is_everywhere: bool = False  # it strikes all nodes, so the status may name any
     prelude: Callable[[Scene], None] | None = None  # it is not judged, and the cluster must be healthy again after it
+    begins_degraded: bool = False  # unless the prelude leaves a warning
 
     def cost(self, service: Service) -> Cost:
         return self.other_costs.get(service, self.usual_cost)

@@ -6,6 +6,7 @@ import socket
 import subprocess
 
 from fault import ENDS_SERVICE, HARMLESS, SLOWS, STALLS, STARVES, TURNS_AWAY, Fault, Scene
+from host import Host
 from limits import FIFTH_OF_A_CPU, NO_PROCESS, limited
 from page import Failure
 from processes import Group
@@ -34,13 +35,19 @@ def hang_disk(scene: Scene) -> None:
         scene.last_while_running()
 
 
-def fill_disk(scene: Scene) -> None:
+def fill(scene: Scene, host: Host) -> str:
+    """Returns the file that takes all the space."""
     folder = scene.service.data or "/var"
-    scene.run(f"fallocate -l $(($(df -B1 --output=avail {folder} | tail -n 1) - 1000000)) {folder}/filler")
-    scene.run(f"! cat /dev/zero >>{folder}/filler")
+    scene.cluster.run(host.name, f"fallocate -l $(($(df -B1 --output=avail {folder} | tail -n 1) - 1000000)) {folder}/filler")
+    scene.cluster.run(host.name, f"! cat /dev/zero >>{folder}/filler")
+    return f"{folder}/filler"
+
+
+def fill_disk(scene: Scene) -> None:
+    filler = fill(scene, scene.host)
     scene.last()
     scene.host.wait()
-    scene.run(f"rm {folder}/filler")
+    scene.run(f"rm {filler}")
 
 
 def forbid_processes(scene: Scene) -> None:

@@ -3,6 +3,7 @@ import enum
 import re
 from dataclasses import dataclass
 
+import backup_faults
 import clock_faults
 import host_faults
 import machine_faults
@@ -14,7 +15,7 @@ from page import Failure
 from setups import HERE, SETUPS, Setup
 
 FILE = HERE / "expected.txt"
-KINDS = (machine_faults, clock_faults, network_faults, service_faults, stop_faults, host_faults)
+KINDS = (machine_faults, clock_faults, network_faults, service_faults, stop_faults, host_faults, backup_faults)
 FAULTS = {fault.name: fault for kind in KINDS for fault in kind.FAULTS}
 COLUMNS = ["clients", "data", "status", "inbox", "record"]
 # Clients may fare this much worse than on a single machine.

@@ -4,7 +4,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 
-from cluster import Cluster
+from cluster import DELIVERY_SECONDS, Cluster, within
 from fault import Scene
 from installation import Installation
 from observation import NEW, Observation, Status
@@ -16,21 +16,10 @@ from traffic import Traffic
 START_SECONDS = 180
 RECOVERY_SECONDS = 60
 STATUS_INTERVAL = 2
-# A problem or its end is sent when it has lasted 15 s, and an event after a few seconds.
-DELIVERY_SECONDS = 30
 # The nodes test the VIP every 5 s, and only a test that has once worked can report an outage.
 CALM_SECONDS = 6
 # An alert's fault begins at the last heartbeat or good check, which is before the strike.
 LEAD_SECONDS = 3
-
-
-def within(seconds: float, condition: Callable[[], bool]) -> bool:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(1)
-    return True
 
 
 def warnings(status: Status) -> set[str]:
@@ -71,7 +60,7 @@ class Trial:
         if self.cell.struck is Struck.SERVER:
             wait_for(START_SECONDS, self.is_balanced, "A real server gets no new connections before the fault.")
         time.sleep(CALM_SECONDS - LEAD_SECONDS)
-        if self.cell.struck is not Struck.ALONE:
+        if self.cell.struck is not Struck.ALONE and not self.cell.fault.begins_degraded:
             self.await_health()
         wait_for(START_SECONDS, self.traffic.is_served, "The client is not served before the fault.")
         if self.traffic.active != active:
@@ -86,7 +75,7 @@ class Trial:
         backup = self.backups()[0]
         pairs = {Struck.BACKUP: [backup, active], Struck.SERVER: self.real_servers()}
         node, other = pairs.get(self.cell.struck, [active, backup])
-        return Scene(self.cluster, self.installation.disks, node, other, self.cell.fault.seconds)
+        return Scene(self.cluster, self.installation.disks, node, other, self.cell.fault.seconds, self.cell.problems)
 
     def is_balanced(self) -> bool:
         """The scheduler wlc at first sends no new connection to the server that has the open one."""
@@ -102,6 +91,8 @@ class Trial:
         """Waits for the end of its alert too, so that this does not count as the fault's."""
         began = time.monotonic()
         prelude(self.scene())
+        if self.cell.fault.begins_degraded:
+            return
         self.await_health()
         within(DELIVERY_SECONDS, lambda: all(message.kind != "problem" for message in self.cluster.messages(began)[-1:]))
 
@@ -113,7 +104,7 @@ class Trial:
         for node in others:
             # Two nodes of three cannot be out of service, because they could then be switched off.
             self.cluster.run(node, "clusterportal standby --allow interruption")
-        within(DELIVERY_SECONDS, lambda: any(message.kind == "problem" for message in self.cluster.messages(began)))
+        self.cluster.await_alert(began)
 
     def strike(self, scene: Scene) -> None:
         seen = self.seen
