@@ -123,8 +123,7 @@ public sealed class ServiceWatch
     private ServiceResult? Judge(HarmBaseline baseline, ClusterView now, TimeSpan age)
     {
         var topology = now.Status.Topology;
-        var isAffected = IsRepair || SettlingTimes.NeedsAnswers(_plan);
-        _answers ??= new AnswerWatch(_expected, _ => isAffected);
+        _answers ??= new AnswerWatch(_expected, IsRepair ? _ => true : new Rerouting(topology, _plan).Affects);
         _watch ??= new HarmWatch(_answers);
 
         var judge = new Harm(baseline, ScopeOf(now, age), now);

@@ -50,10 +50,6 @@ internal static class SettlingTimes
         return Bounded(isSlow ? LongestMs : (2L * after.Timing.DeadtimeMs) + riseMs.DefaultIfEmpty().Max());
     }
 
-    /// <summary>The change alters the clients' way, which only the observers' tests can judge.</summary>
-    public static bool NeedsAnswers(TopologyPlan plan) => plan.Impacts.Any(impact => impact.To is not null)
-        || plan.Changes.Any(change => change.Pointer.Split('/') is [_, "virtualServices", .., "forwarding" or "tunnel"]);
-
     private static IEnumerable<HealthCheck> ChecksOf(VirtualService service) => service.RealServers.Select(s => s.Check ?? service.Check);
 
     /// <summary>No node may run it, and it depends on nothing that is still to come.</summary>
