@@ -185,8 +185,12 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
         Assert.All(check.KeyedFindings!, ofNode => Assert.StartsWith("run-check.", ofNode?.Args?[1].Key, StringComparison.Ordinal));
         var tried = await cluster.EndedAsync((await cluster.BeginAsync(OperationKind.SelfTest, new { service = "http" })).Id);
         Assert.True(tried.Findings.Count > 0 || tried.Error == "IPVS is not available on a, so the test cannot run.", tried.Error);
+        await cluster.UntilAsync(s => WeightOf(s) == 1, "the real server takes connections");
         await cluster.DoAsync(OperationKind.Drain, new { service = "http", realServer = "10.88.0.4:80" });
-        await cluster.UntilAsync(s => WeightOf(s) == 0, "the drained server has weight 0");
+
+        // Without connections, its weight is 0 for only a second or two.
+        Assert.Contains(WeightOf(await cluster.UntilAsync(_ => true, "there is a status")), new uint?[] { 0, null });
+        await cluster.UntilAsync(s => WeightOf(s) is null, "the drained server has left the table");
         await cluster.DoAsync(OperationKind.Undrain, new { service = "http", realServer = "10.88.0.4:80" });
         await cluster.UntilAsync(s => WeightOf(s) == 1, "it takes connections again");
 
@@ -224,7 +228,8 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
             "a and b have the key, understand each other, and c is waited for");
     });
 
-    private static uint? WeightOf(ClusterStatus status) => status.Nodes[0].Report!.Table.Services.SelectMany(s => s.Destinations).FirstOrDefault()?.Weight;
+    private static uint? WeightOf(ClusterStatus status) => status.Nodes[0].Report!.Table.Services.SelectMany(s => s.Destinations)
+        .FirstOrDefault(server => server.Remote == "10.88.0.4:80")?.Weight;
 
     private static int FailuresOf(ClusterStatus status) => status.Nodes[0].Report!.Groups.Single(g => g.Group == "job").FailCount;
 }
