@@ -33,13 +33,36 @@ public sealed class ServedYieldTests
         var now = new Instant(TimeSpan.TicksPerHour);
         var outage = new ServedFacts("web", ServedYield.MarkOf("web", Sentence.Verbatim("no answer")));
         var yielded = new ServedYield("web", 1, Instant.Past).AsOwner(outage, now);
-        Assert.NotNull(yielded.AsStandby(new("web", IsServed: true), now).Mark);
 
-        var repaired = yielded.AsStandby(new("web", IsServed: true) { IsRepaired = true }, now);
+        var repaired = yielded.AsStandby(Ports(Closed(80)), now).AsStandby(Ports(Open(80)), now);
 
         Assert.Null(repaired.Mark);
         Assert.Null(repaired.AsOwner(outage, now).Mark);
     }
+
+    [Fact]
+    public void Only_a_port_that_was_seen_closed_since_the_yield_shows_a_repair()
+    {
+        var now = new Instant(TimeSpan.TicksPerHour);
+        var outage = new ServedFacts("web", ServedYield.MarkOf("web", Sentence.Verbatim("no answer")));
+        var yielded = new ServedYield("web", 1, Instant.Past).AsOwner(outage, now);
+        var closed = yielded.AsStandby(Ports(Closed(80), Closed(443)), now);
+
+        Assert.NotNull(yielded.AsStandby(Ports(Open(80)), now).Mark);
+        Assert.NotNull(closed.AsStandby(Ports(), now).Mark);
+        Assert.NotNull(closed.AsStandby(Ports(Open(443)), now).Mark);
+        Assert.NotNull(closed.AsStandby(Ports(Open(80), Closed(443)), now).Mark);
+        Assert.Null(closed.AsStandby(Ports(Open(80), Open(443)), now).Mark);
+
+        var later = now + TimeSpan.FromHours(1);
+        Assert.NotNull(closed.AsOwner(outage, later).AsStandby(Ports(Open(80)), later).Mark);
+    }
+
+    private static PortTest Open(int port) => new("web", "lb1", port);
+
+    private static PortTest Closed(int port) => new("web", "lb1", port, TestFailure.Refused);
+
+    private static ServedFacts Ports(params PortTest[] tests) => new("web", IsServed: true) { OwnPorts = tests };
 
     private static List<(int Second, int To)> Day(int count, bool failback, Func<int, int, bool> answers)
     {

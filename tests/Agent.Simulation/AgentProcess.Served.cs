@@ -37,8 +37,10 @@ public sealed partial class AgentProcess
         var isServed = !_cluster[owner].DropsClients && !_cluster.Troubles.Overloads.GetValueOrDefault(group);
         var backingOff = peers.FindAll(peer => peer.Core.Yields.Any(one => one.Group == group && one.IsBackingOff(peer.Machine.Now)));
         var plans = peers.Append(this).SelectMany(agent => agent.Report().Placement).Where(plan => plan.Group == group);
+        var port = new PortTest(group, Machine.Name, Port: 80, Machine.ClosesPort ? TestFailure.Refused : null);
         return new(group)
         {
+            OwnPorts = peers.Exists(peer => peer.Machine.Name == owner) ? [port] : [],
             IsServed = isServed,
             Failure = isServed ? null : ServedYield.MarkOf(group, Sentence.Verbatim("no answer")),
             PeerBacksOff = backingOff.Count > 0,

@@ -7,6 +7,7 @@ public sealed partial class Machine
 {
     private readonly Dictionary<string, Eligibility> _conditions = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DeliveryFault> _deliveryFaults = new(StringComparer.Ordinal);
+    private bool _dropsAtOwnAddress;
 
     /// <value>By group. A repaired one stays listed, so that the agent goes on looking.</value>
     public IReadOnlyDictionary<string, DeliveryFault> DeliveryFaults => _deliveryFaults;
@@ -19,9 +20,13 @@ public sealed partial class Machine
     /// <value>A yield rightly outlasts its cause.</value>
     public bool HasDroppedClients { get; private set; }
 
-    public void DropClients()
+    /// <value>The fault is at its own address too, where the owner's test of a standby sees it.</value>
+    public bool ClosesPort => DropsClients && _dropsAtOwnAddress;
+
+    public void DropClients(bool isAtOwnAddress)
     {
         DropsClients = true;
+        _dropsAtOwnAddress = isAtOwnAddress;
         HasDroppedClients = true;
     }
 

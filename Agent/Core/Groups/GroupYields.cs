@@ -23,7 +23,10 @@ internal sealed class GroupYields(StepContext step, ClusterConfig cluster, Local
         _boot = start.Boot;
         Stored = start.Persisted?.Yields ?? [];
         foreach (var kept in start.Handover?.Yields ?? Stored)
-            groups.Find(kept.Group)?.Failures.Yield = kept.Boot == _boot ? kept : new(kept.Group, _boot, Instant.Past, Mark: kept.Mark);
+        {
+            var current = kept.Boot == _boot ? kept : kept with { Boot = _boot, BackOffEnds = Instant.Past, Doublings = 0 };
+            groups.Find(kept.Group)?.Failures.Yield = current;
+        }
     }
 
     public void Take(ServedFacts facts)

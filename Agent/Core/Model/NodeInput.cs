@@ -135,8 +135,8 @@ public sealed record ServedFacts(
     string Group, ConditionReport? Failure = null, bool IsServed = false, bool PeerBacksOff = false, bool OwnerIsStuck = false)
     : NodeInput
 {
-    /// <value>The owner's test of this node's ports has failed since the yield, and passes again.</value>
-    public bool IsRepaired { get; init; }
+    /// <value>The owner's tests of this node's ports.</value>
+    public IReadOnlyList<PortTest> OwnPorts { get; init; } = [];
 }
 
 /// <summary>For a prediction: the fail counts that the real node has reported.</summary>

@@ -17,6 +17,12 @@ public sealed record ServedYield(string Group, uint Boot, Instant BackOffEnds, i
     /// <summary>So long after a back-off has ended, the next one is short again.</summary>
     private static readonly TimeSpan Forgotten = TimeSpan.FromDays(1);
 
+    /// <value>
+    /// A port of this node that has failed the new owner's test since the yield. Only that can show a repair, because a test that has
+    /// passed all along has missed the fault.
+    /// </value>
+    public int? ClosedPort { get; init; }
+
     public static ConditionReport MarkOf(string group, Sentence reason) => new()
     {
         Group = group,
@@ -32,17 +38,22 @@ public sealed record ServedYield(string Group, uint Boot, Instant BackOffEnds, i
     internal ServedYield AsOwner(ServedFacts facts, Instant now)
     {
         if (facts.IsServed)
-            return this with { Mark = null };
+            return Unmarked();
         if (facts.Failure is null || facts.PeerBacksOff || IsBackingOff(now))
             return this;
         var doublings = now < BackOffEnds + Forgotten ? Math.Min(Doublings + 1, MostDoublings) : 0;
-        return this with { Mark = facts.Failure, Doublings = doublings, BackOffEnds = now + (FirstBackOff * (1 << doublings)) };
+        return new(Group, Boot, now + (FirstBackOff * (1 << doublings)), doublings, facts.Failure);
     }
 
     /// <summary>This node is worth another try after its repair, or when the owner has yielded too and has nowhere to go.</summary>
     internal ServedYield AsStandby(ServedFacts facts, Instant now)
     {
-        var isNeeded = facts is { OwnerIsStuck: true, Failure: not null } && !IsBackingOff(now);
-        return facts.IsRepaired || isNeeded ? this with { Mark = null } : this;
+        if (Mark is null || (facts is { OwnerIsStuck: true, Failure: not null } && !IsBackingOff(now)))
+            return Unmarked();
+        if (facts.OwnPorts.FirstOrDefault(test => test.Failure is not null) is { } closed)
+            return this with { ClosedPort = ClosedPort ?? closed.Port };
+        return facts.OwnPorts.Any(test => test.Port == ClosedPort) ? Unmarked() : this;
     }
+
+    private ServedYield Unmarked() => this with { Mark = null, ClosedPort = null };
 }

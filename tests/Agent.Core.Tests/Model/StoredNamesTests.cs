@@ -18,7 +18,7 @@ public sealed class StoredNamesTests
 
     [Fact]
     public void A_yield_keeps_its_names() =>
-        Assert.Equal(["group", "boot", "backOffEnds", "doublings", "mark"], Names(Json(new ServedYield("web", 1, default))));
+        Assert.Equal(["group", "boot", "backOffEnds", "doublings", "mark", "closedPort"], Names(Json(new ServedYield("web", 1, default))));
 
     [Fact]
     public void A_replica_record_keeps_its_names()

@@ -1,6 +1,6 @@
 namespace ClusterPortal.Agent.Simulation.Histories;
 
-/// <summary>Switch ports that drop frames although they have a carrier, in a settled cluster of their own.</summary>
+/// <summary>Switch ports that drop frames despite a carrier, and ports that a firewall closes, in a cluster of their own.</summary>
 internal sealed class PortDraw(Tale tale, Prng random)
 {
     /// <summary>For the probes, a proof of the stop, and the start on another node.</summary>
@@ -20,6 +20,7 @@ internal sealed class PortDraw(Tale tale, Prng random)
         var owner = draw.Begin();
         draw.StrikeWithoutHarm(owner);
         draw.StrikeOwner(owner);
+        draw.CloseServicePort(owner);
     }
 
     private string Begin()
@@ -36,12 +37,17 @@ internal sealed class PortDraw(Tale tale, Prng random)
             declarations.Add("group web of 192.0.2.1");
         else
             declarations.AddRange($"fence device for {All}", "group web of service httpd, 192.0.2.1");
-        tale.Say($"another cluster: {string.Join("; ", declarations)}");
+        tale.Say($"another cluster: {string.Join("; ", declarations)}; web moves when it is not served");
         var owner = random.Pick(_nodes);
-        Say("fenced machines boot again after 1 s", $"power on {All}", "after 20 s", $"move web to {owner}", "after 15 s");
-        Say("forget the move of web", $"after {1_000 + random.Below(500)} ms");
-        Expect($"web on {owner}");
+        Say("fenced machines boot again after 1 s", $"power on {All}", "after 20 s");
+        MoveTo(owner);
         return owner;
+    }
+
+    private void MoveTo(string owner)
+    {
+        Say($"move web to {owner}", "after 15 s", "forget the move of web", $"after {1_000 + random.Below(500)} ms");
+        Expect($"web on {owner}");
     }
 
     /// <summary>No other node could serve better: the fault is a backup node's, or the whole switch has it.</summary>
@@ -61,6 +67,18 @@ internal sealed class PortDraw(Tale tale, Prng random)
         Expect("every group is served");
         Say($"the switch port works again on {owner}", $"after {Failover}");
         Expect("every group is served", $"{owner} serves nothing");
+    }
+
+    /// <summary>The node is the last resort for as long as its port is closed, also across a restart of its agent.</summary>
+    private void CloseServicePort(string owner)
+    {
+        MoveTo(owner);
+        Say($"a firewall closes the port of {owner}", $"after {Failover}");
+        if (random.OneIn(2))
+            Say($"restart the agent on {owner}", "after 5 s");
+        Expect("every group is served", $"{owner} serves nothing", $"{owner} is ruled out for web: host");
+        Say($"clients get answers from {owner}", "after 8 s");
+        Expect("every group is served", $"{owner} serves nothing", $"{owner} is not ruled out for web");
     }
 
     private void Say(params string[] actions) => Array.ForEach(actions, action => tale.Say($"there: {action}"));

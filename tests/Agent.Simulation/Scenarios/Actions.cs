@@ -180,7 +180,8 @@ internal static class Actions
         known.Add("too many clients use {group}", (s, a) => Overload(s, a[0], isOverloaded: true));
         known.Add("few clients use {group}", (s, a) => Overload(s, a[0], isOverloaded: false));
         known.Add("the service of {group} hangs on {node}", (s, a) => s.Cluster.Troubles.Hanging.Add((a[1], a[0])));
-        known.Add("clients get no answer from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropClients()));
+        known.Add("clients get no answer from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropClients(false)));
+        known.Add("a firewall closes the port of {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropClients(true)));
         known.Add("clients get answers from {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].DropsClients = false));
         known.Add("the firewall is reloaded on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReloadFirewall()));
         known.Add("an interface lacks the tc filters on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].BareInterface()));

@@ -27,6 +27,7 @@ internal static class Expectations
         known.Add("the plan gives no cause for {group}", (s, a) => Same(null, s.Placement(a[0]).Cause));
         known.Add("what helps {group}: {remedies...}", (s, a) => Same(a[1], string.Join(", ", s.Placement(a[0]).Remedies.Select(Text))));
         known.Add("{node} is ruled out for {group}: {reason}", (s, a) => Same($"ruled-out {a[2]}", Verdict(s, a[0], a[1])));
+        known.Add("{node} is not ruled out for {group}", (s, a) => Same("possible", Verdict(s, a[0], a[1]).Split(' ')[0]));
         known.Add("{node} is possible for {group}: {reason}", (s, a) => Same($"possible {a[2]}", Verdict(s, a[0], a[1])));
         known.Add("{node} is chosen for {group}: {reason}", (s, a) => Same($"chosen {a[2]}", Verdict(s, a[0], a[1])));
         known.Add("{group} failed {number} times on {node}", (s, a) => Same(a[1], s.Report(a[2]).Groups.First(g => g.Group == a[0]).FailCount.ToString(CultureInfo.InvariantCulture)));

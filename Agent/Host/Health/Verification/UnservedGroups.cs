@@ -24,7 +24,6 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     private readonly ErrorGuard _guard = new("find out whether the groups are served", log);
     private volatile ClusterTopology? _topology;
     private Worker? _worker;
-    private PortRepairs? _repairs;
 
     /// <value>The groups of which this node reaches a real server.</value>
     public Func<IReadOnlyList<string>> ReachesServers { get; init; } = () => [];
@@ -80,7 +79,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     {
         foreach (var facts in _guard.Run(Observe, failed: _ => []))
         {
-            var mayEndMark = (facts.IsServed || facts.IsRepaired) && IsMarked(facts.Group);
+            var mayEndMark = (facts.IsServed || facts.OwnPorts.Count > 0) && IsMarked(facts.Group);
             if (facts.Failure is not null || mayEndMark) // anything else would only wake the loop
                 tell(facts);
         }
@@ -92,8 +91,6 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     {
         var topology = _topology!;
         var own = report();
-        _repairs ??= new(own.Node);
-        _repairs.KeepOnly(group => IsMarked(group) && !own.Runs(group));
         var groups = Watched(topology).Select(group => group.Name).Where(group => own.Runs(group) || IsMarked(group)).ToList();
         if (groups.Count == 0)
             return [];
@@ -127,7 +124,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
         var ofOwner = view.OwnerOf(group) is { } active && active != own.Node ? view.ReportOf(active)?.PortTests : null;
         return new(group)
         {
-            IsRepaired = _repairs!.AreComplete(group, ofOwner ?? []),
+            OwnPorts = [.. (ofOwner ?? []).Where(test => test.Group == group && test.Node == own.Node)],
             Failure = down is null ? null : ServedYield.MarkOf(group, ReasonOf(down, own.Node)) with { Since = own.At },
             IsServed = !waits && all.Exists(one => one.State == ServedState.Served) && all.TrueForAll(one => one.FailsFor.Count == 0),
             PeerBacksOff = backingOff.Count > 0,
