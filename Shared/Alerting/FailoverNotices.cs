@@ -18,7 +18,8 @@ public sealed class FailoverNotices(IAlertWording words)
     {
         if (story.From != story.To)
             return story.Cause != OrderCause.FirstStart;
-        var outages = status.Alerts.Open.Where(alert => alert.Kind is ProblemCode.GroupDown or ProblemCode.GroupBlocked);
+        var outages = status.Alerts.Open.Where(
+            alert => alert.Kind is ProblemCode.GroupDown or ProblemCode.GroupBlocked or ProblemCode.NotServed);
         return IsUnplanned(story, status) && story.DowntimeLowMs != 0 && !outages.Any(alert => alert.Subject == story.Group);
     }
 

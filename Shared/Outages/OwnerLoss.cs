@@ -19,6 +19,8 @@ public sealed record OwnerLoss(string Cause, bool WasHeld)
     {
         if (failover.Facts.FirstOrDefault(fact => IsDeparture(fact, failover.From)) is not { } departure)
             return null;
+        if (departure.Said(FactEvent.Detail) is not null) // it names a fault of the VIP, such as a lost carrier
+            return new(OrderCause.ResourceFailed, WasHeld: true);
         var unnoticedUs = (departure.To.Us - departure.From?.Us) ?? 0;
         var since = departure.Order - unnoticedUs - TogetherUs;
         var until = failover.Arrival?.Order ?? long.MaxValue;

@@ -25,8 +25,9 @@ public sealed record RecordedFailover(Group Group, RecordedOutage Outage, string
     /// <summary>Says which resource has failed and how, if that is the story's cause.</summary>
     public FailoverStory AddFaultTo(FailoverStory story)
     {
-        var failures = Facts.Where(fact => fact is { Key.Signal: Signal.Works, Value: SignalValue.Bad } && fact.Key.Node == From);
-        var words = failures.Where(fact => fact.Key.Part == SignalKey.Resources).Select(fact => fact.Said(FactEvent.Detail));
+        var failures = Facts.Where(fact => fact.Value == SignalValue.Bad && fact.Key.Node == From);
+        var words = failures.Where(fact => fact.Key is { Signal: Signal.Holds } or { Signal: Signal.Works, Part: SignalKey.Resources })
+            .Select(fact => fact.Said(FactEvent.Detail)).OfType<string>();
         return story.Cause == OrderCause.ResourceFailed ? story with { ConditionError = words.FirstOrDefault() } : story;
     }
 

@@ -81,7 +81,8 @@ class Cluster:
         """By their ids, oldest first."""
         stories = json.loads(self.run(desk, "clusterportal get failovers -o json"))
         return {story["id"]: Incident(story.get("from"), story.get("to"), story["cause"],
-                                      seconds(story.get("downtimeLowMs")), seconds(story.get("downtimeHighMs")))
+                                      seconds(story.get("downtimeLowMs")), seconds(story.get("downtimeHighMs")),
+                                      story.get("conditionError") or "")
                 for story in reversed(stories) if VIP in story["addresses"]}
 
     def outages(self, began: float) -> list[Incident]:

@@ -117,6 +117,7 @@ class Fault:
     is_everywhere: bool = False  # it strikes all nodes, so the status may name any
     prelude: Callable[[Scene], None] | None = None  # it is not judged, and the cluster must be healthy again after it
     begins_degraded: bool = False  # unless the prelude leaves a warning
+    error: str = ""  # an incident that blames a failed resource must quote this
 
     def cost(self, service: Service) -> Cost:
         return self.other_costs.get(service, self.usual_cost)

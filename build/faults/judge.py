@@ -154,6 +154,8 @@ def first_incident(cell: Cell, seen: Observation, incident: Incident) -> Iterato
     is_outage = incident.source is None  # its cause is a problem's code
     if incident.cause not in (cell.problems if is_outage else cell.causes):
         yield f"The cell does not expect an incident with the cause {incident.cause}."
+    if incident.cause == "group-failed" and cell.fault.error not in incident.error:
+        yield f'The incident must say "{cell.fault.error}", and says "{incident.error}".'
     if len(seen.incidents) > 1:
         return
     # The loss began after one answer and ended before the next, each within one interval of the client.

@@ -5,6 +5,8 @@ from fault import DROPS_PACKETS, ENDS_SERVICE, HARMLESS, Fault, Scene
 from setups import HAPROXY, VIP
 from switch import dropping, ports
 
+SILENT = "neither the router nor another node answers"
+
 
 def pull_cable(card: str) -> Callable[[Scene], None]:
     def play(scene: Scene) -> None:
@@ -56,11 +58,11 @@ def drop_forwarded(scene: Scene) -> None:
 
 
 FAULTS = [
-    Fault("cable", "The cable to the clients' network is pulled", pull_cable("eth0"), 25, DROPS_PACKETS),
+    Fault("cable", "The cable to the clients' network is pulled", pull_cable("eth0"), 25, DROPS_PACKETS, error="eth0 has no carrier"),
     Fault("second-cable", "The cable of the second heartbeat path is pulled", pull_cable("eth1"), 25, HARMLESS),
-    Fault("silent-port", "The switch port drops all frames", silence_port(True, True), 25, DROPS_PACKETS),
-    Fault("deaf", "The switch port delivers nothing to the machine", silence_port(False, True), 25, DROPS_PACKETS),
-    Fault("mute", "The switch port accepts nothing from the machine", silence_port(True, False), 25, DROPS_PACKETS),
+    Fault("silent-port", "The switch port drops all frames", silence_port(True, True), 25, DROPS_PACKETS, error=SILENT),
+    Fault("deaf", "The switch port delivers nothing to the machine", silence_port(False, True), 25, DROPS_PACKETS, error=SILENT),
+    Fault("mute", "The switch port accepts nothing from the machine", silence_port(True, False), 25, DROPS_PACKETS, error=SILENT),
     Fault("network-pause", "All links drop all frames for 5 s", pause_network, 5, DROPS_PACKETS, is_everywhere=True),
     # The nodes test a backup node's ports about once a minute. HAProxy closes a connection that has been silent for 50 s.
     Fault("closed-port", "A firewall closes the service's port", close_port, 75, DROPS_PACKETS, {HAPROXY: ENDS_SERVICE}),

@@ -62,6 +62,7 @@ class Incident:
     cause: str
     low_seconds: float | None
     high_seconds: float | None
+    error: str = ""  # the words for what had failed
 
 
 @dataclass

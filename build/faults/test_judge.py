@@ -9,7 +9,7 @@ from setups import SETUPS
 from table import Cell, Table, check, read_cell
 
 FAILOVER = read_cell(SETUPS["service"], "power-loss active 3 failover node-lost node-dead - holds")
-OUTAGE = read_cell(SETUPS["service"], "cable alone single stays no-carrier condition - holds")
+OUTAGE = read_cell(SETUPS["service"], "cable alone single stays no-carrier group-failed - holds")
 HARMLESS = read_cell(SETUPS["service"], "systemd-hung active single stays - - - holds")
 SERVER = read_cell(SETUPS["lvs"], "hung server 16 stays - - - holds")
 
@@ -35,7 +35,7 @@ def failover(pause: float = 2) -> Observation:
 
 def outage() -> Observation:
     return replace(failover(), answers=observation(25).answers, moves=[], statuses=statuses("bad", "no-carrier"),
-                   incidents=[Incident("app1", "app1", "condition", 24, 26)])
+                   incidents=[Incident("app1", "app1", "group-failed", 24, 26, "eth0 has no carrier")])
 
 
 class JudgeTests(unittest.TestCase):
@@ -98,6 +98,7 @@ class JudgeTests(unittest.TestCase):
         for incidents in ([], [right, right], *([incident] for incident in wrong)):
             self.expect(FAILOVER, replace(failover(), incidents=incidents), "record")
         self.expect(OUTAGE, replace(outage(), incidents=[]), "record")
+        self.expect(OUTAGE, replace(outage(), incidents=[replace(outage().incidents[0], error="httpd is not running")]), "record")
 
     def test_an_open_mark_excuses_only_its_failing_column(self) -> None:
         marked = replace(FAILOVER, open_columns=["inbox"])

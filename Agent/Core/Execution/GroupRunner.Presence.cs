@@ -25,6 +25,9 @@ public sealed partial class GroupRunner
         return isWhole ? Presence.Serving : Presence.Partial;
     }
 
+    /// <summary>For a group that is <see cref="Presence.WithoutCarrier"/>.</summary>
+    internal string InterfaceOf(string group) => _runs[group].Addresses[FirstVip(_runs[group])!].Interface;
+
     /// <summary>Resources are being stopped, so one that has failed is not back yet.</summary>
     internal bool IsStopping(string group) => _runs.GetValueOrDefault(group) is { Phase: RunPhase.Stopping };
 

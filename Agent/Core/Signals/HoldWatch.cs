@@ -81,7 +81,9 @@ internal sealed class HoldWatch(SignalLog log, GroupRunner runner, PlannedStops 
                 presence = Presence.Partial;
             var noticedAfter = presence == Presence.WithoutCarrier ? KernelDelay : TimeSpan.Zero;
             group.Confirm(began == _stall.To ? _stall.From : servedUntil - noticedAfter, began);
-            group.Sample(presence, runner.IsStopping(name), now);
+            var hasLostCarrier = presence == Presence.WithoutCarrier && group.Presence != presence;
+            var fault = hasLostCarrier ? Sentence.Text($"{runner.InterfaceOf(name)} has no carrier") : null;
+            group.Sample(presence, runner.IsStopping(name), fault, now);
         }
 
         _lookedAt = now;

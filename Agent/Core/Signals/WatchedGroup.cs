@@ -58,7 +58,8 @@ internal sealed class WatchedGroup(SignalLog log, string name)
             _certain = (value, value == SignalValue.Good ? servedUntil : began);
     }
 
-    public void Sample(Presence presence, bool isStopping, Instant now)
+    /// <param name="fault">Why the group has ceased to serve although it still runs.</param>
+    public void Sample(Presence presence, bool isStopping, string? fault, Instant now)
     {
         var wasPartial = Presence == Presence.Partial;
         Presence = presence;
@@ -72,7 +73,7 @@ internal sealed class WatchedGroup(SignalLog log, string name)
             log.Note(_holds, SignalValue.Bad, restartedAt, restartedAt); // it has restarted behind its VIP
         else if (value == _certain?.Value)
             return;
-        log.Note(_holds, value, _certain?.Until, now);
+        log.Note(_holds, value, _certain?.Until, now, fault);
         _isInherited = _certain is null;
         _certain = (value, now);
         _servesSince = now;
