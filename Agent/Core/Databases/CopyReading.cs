@@ -44,6 +44,9 @@ public sealed record CopyReading(string Database, LogPosition Position)
     /// </value>
     public string? WriteRefusal { get; init; }
 
+    /// <value>All connections that ordinary users may have are in use.</value>
+    public bool TurnsClientsAway { get; init; }
+
     /// <value>One of its processes is writing or flushing the log, or waits for another that is.</value>
     public bool WaitsForLog { get; init; }
 

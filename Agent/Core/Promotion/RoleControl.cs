@@ -90,6 +90,10 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
             && StandbysCouldCommit(copy.Watch.Reading))
             return ResourceWord.Unknown(obstacle) with { Unreachable = true };
 
+        // The monitor passes, because the server keeps connections for superusers. The clients would fill a standby too.
+        if (copy is { IsHeld: true, IsHealthy: true, Watch.Reading.TurnsClientsAway: true } && !word.IsImpaired)
+            return ResourceWord.Impaired($"it refuses new clients, because max_connections is reached");
+
         return !copy.IsHeld ? ResourceWord.Stopped(copy.IsHealthy ? $"{role.Of} is secondary" : word.Detail)
             : copy.IsHealthy ? word
             : ResourceWord.Unknown(word.Detail);

@@ -9,6 +9,7 @@ namespace ClusterPortal.Agent.Host.Tests.Resources;
 public sealed class WriteRefusalTests
 {
     private const string Micromamba = "/usr/local/bin/micromamba";
+    private const string Sleepers = "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
 
     [FoundFact(Micromamba)]
     [Trait("Suite", "soak")]
@@ -81,6 +82,31 @@ public sealed class WriteRefusalTests
         Assert.Null(server.Reader.Read()!.WriteRefusal);
 
         string NextTransaction() => site.Query(server, "select txid_snapshot_xmax(txid_current_snapshot())");
+    }
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public void PostgreSQL_turns_clients_away_when_only_its_reserved_connections_are_left()
+    {
+        using var site = new PostgresSite();
+        var server = site.First;
+        site.StartFirst("max_connections = 5", "superuser_reserved_connections = 3");
+        site.Query(server, "create role shop login");
+        using var first = Session();
+        PostgresSite.Until(() => site.Query(server, Sleepers) == "1");
+        PostgresSite.Until(() => server.Reader.Read() is { TurnsClientsAway: false });
+        PostgresSite.Until(() => Connect().Ok);
+
+        using var second = Session();
+        PostgresSite.Until(() => site.Query(server, Sleepers) == "2");
+        PostgresSite.Until(() => server.Reader.Read() is { TurnsClientsAway: true });
+        Assert.Contains("remaining connection slots", Connect().Errors, StringComparison.Ordinal);
+
+        ProgramEnd Connect() => server.RunQuery(server.Port, "select", PostgresSite.Patience, login: "user=shop");
+
+        // The backend of a query that has just ended may still count.
+        Child Session() => new(["sh", "-c", "until \"$@\"; do :; done", "sh", server.Program("psql"), .. server.Address(server.Port),
+            "-c", "select pg_sleep(120)", "dbname=postgres user=shop"]);
     }
 
     [RootFact]

@@ -56,6 +56,8 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public bool IsFull { get; set; }
 
+    public bool TurnsClientsAway { get; set; }
+
     /// <value>How long it takes to replay its log, and to start.</value>
     public TimeSpan Slowness { get; set; }
 
@@ -202,6 +204,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
         IsPrimary = IsPrimary || IsStray,
         IsStreaming = database.Standbys.Contains(this),
         WriteObstacle = HasLowLimit && !IsPrimary ? Sentence.Verbatim("max_connections is too low") : null,
+        TurnsClientsAway = TurnsClientsAway,
         WaitsForLog = HasHungDisk && IsPrimary && !database.IsIdle,
         IsSynchronous = Setting.IsOn,
         AppliesSettings = Setting.IsApplied,

@@ -23,6 +23,7 @@ internal static class DatabaseSentences
         known.Add("the database of {node} replicates again", (s, a) => On(s, a[0]).IsCutOff = false);
         known.Add("the checkpointer of {node} is busy for {time...}", (s, a) => On(s, a[0]).Setting.Delay = Words.Time(a[1]));
         known.Add("the database crashes on {node}", (s, a) => On(s, a[0]).Crash());
+        known.Add("clients take all connections of {node}", (s, a) => On(s, a[0]).TurnsClientsAway = true);
         known.Add("the database disk of {node} fills up", (s, a) => On(s, a[0]).IsFull = true);
         known.Add("the database of {node} cannot replicate", (s, a) => On(s, a[0]).IsCutOff = true);
         known.Add("the database of {node} needs {time...} to start", (s, a) => On(s, a[0]).Slowness = Words.Time(a[1]));

@@ -24,6 +24,9 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
           {PostgresWriteTest.Suspicion},
           exists (select from pg_stat_activity where wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')),
           exists (select from pg_stat_activity where wait_event ~* '^wal(init)?(write|writelock|sync)$'),
+          (select count(*) from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid())
+            >= current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+              - coalesce(current_setting('reserved_connections', true), '0')::int,
           current_setting('recovery_min_apply_delay') <> '0'
         from pg_control_system(), current_setting('synchronous_standby_names') names;
         select state = 'streaming', sync_state, replay_lsn, application_name, flush_lsn from pg_stat_replication
@@ -48,7 +51,7 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
         isDelayed = rows is [[.., "t"], ..];
         if (!end.Ok || rows.FirstOrDefault() is not
             [var database, var standby, var last, var replay, var streams, var archive, var needs, var size, var paused, var doubt,
-            var reloads, var waits, _])
+            var reloads, var waits, var full, _])
             return null;
         var offset = PostgresFiles.Offset(last);
         var applied = PostgresFiles.Offset(replay);
@@ -65,6 +68,7 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
             IsReplayPaused = paused == "t",
             WriteObstacle = paused == "t" ? LowLimit() : null,
             WriteRefusal = doubt == "t" ? PostgresWriteTest.Refusal(server, port) : null,
+            TurnsClientsAway = full == "t",
             WaitsForLog = waits == "t",
             HasArchive = archive == "t",
             IsSynchronous = needs != "",
