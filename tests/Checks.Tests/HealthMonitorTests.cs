@@ -137,6 +137,24 @@ public sealed class HealthMonitorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_server_keeps_its_result_while_the_program_of_its_check_is_gone()
+    {
+        await using var server = new HostileServer(Behaviour.Silent, "");
+        var program = Path.Combine(_folder, "check");
+        var check = new HealthCheck { Type = CheckType.Command, Command = [program], IntervalMs = 100, TimeoutMs = 60_000 };
+        _monitor.Follow([Service(server, check)]);
+        await Wait.UntilAsync(() => Only.State == CheckState.Down);
+
+        await File.WriteAllTextAsync(program + ".new", "#!/bin/sh\n");
+        await Child.RunAsync(0, "install", program + ".new", program);
+        await Wait.UntilAsync(() => Only.State == CheckState.Up);
+
+        File.Delete(program);
+        await Wait.UntilAsync(() => Only.Detail.StartsWith("there is no program", StringComparison.Ordinal));
+        Assert.Equal(CheckState.Up, Only.State);
+    }
+
+    [Fact]
     public async Task A_server_that_is_down_stays_down_until_the_mended_check_has_passed()
     {
         await using var server = new HostileServer(Behaviour.Silent, "");

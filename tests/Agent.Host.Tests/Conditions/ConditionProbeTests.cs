@@ -26,6 +26,19 @@ public sealed class ConditionProbeTests : IDisposable
         Assert.Equal((value == 0, value), (reading.Passes, reading.Value));
     }
 
+    [Theory]
+    [InlineData("/no/such/check", true)]
+    [InlineData("/etc/passwd", true)]
+    [InlineData("false", false)]
+    public void A_program_that_cannot_start_says_nothing_about_its_subject(string program, bool isUnasked)
+    {
+        var check = new HealthCheck { Type = CheckType.Command, Command = [program], TimeoutMs = 60_000 };
+        NodeCondition[] conditions =
+            [new ScriptCondition { Name = "s", Command = [program] }, new CheckCondition { Name = "c", Check = check }];
+
+        Assert.All(conditions.Select(Read), reading => Assert.Equal((false, isUnasked), (reading.Passes, reading.IsUnasked)));
+    }
+
     [Fact]
     public void A_file_that_never_answers_fails_by_its_timeout()
     {

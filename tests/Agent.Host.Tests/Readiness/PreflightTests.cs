@@ -63,6 +63,16 @@ public sealed class PreflightTests
     }
 
     [Fact]
+    public void The_program_of_a_check_must_be_executable_where_it_runs()
+    {
+        var condition = new ScriptCondition { Name = "app", Command = ["/etc/passwd"], Nodes = ["a"] };
+        var topology = Samples.Pair() with { Groups = [new Group { Name = "g", Conditions = [condition] }] };
+
+        Assert.Contains("/etc/passwd (app)", MissingResources.Of(topology, "a")?.Detail);
+        Assert.Null(MissingResources.Of(topology, "b"));
+    }
+
+    [Fact]
     public void The_alert_command_must_be_installed_on_each_node_but_the_witness()
     {
         var topology = Samples.Pair() with { Alerts = new() { Command = ["/usr/local/bin/no-such-mailer"] } };

@@ -51,6 +51,7 @@ public static class CheckRunner
             Weight = attempt.Weight,
             HttpStatus = attempt.HttpStatus,
             Failure = FailureOf(attempt, cause),
+            LacksProgram = cause is UnaskedException { LacksProgram: true },
 
             // "Administratively prohibited" becomes EHOSTUNREACH with IPv4, and EACCES with IPv6.
             IsRejected = cause is SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.AccessDenied },

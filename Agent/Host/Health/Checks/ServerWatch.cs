@@ -239,6 +239,9 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
 
     private void Take(CheckOutcome outcome, bool presumed)
     {
+        // Without a result to keep, the server would stay unknown for ever, and raise no alarm.
+        if (outcome.LacksProgram && IsUp is null)
+            outcome = outcome with { Counts = true };
         var now = around.Time.GetUtcNow();
         var began = (around.Time.GetElapsedTime(0) - outcome.Took).Ticks;
         var mayGiveUp = !_isGone && IsConclusive(outcome, began) && MayGiveUpClients(outcome, began, presumed);

@@ -84,7 +84,8 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
     private static Reading Script(ScriptCondition script, CancellationToken cancellation)
     {
         var end = UserCommand.Run(new ProgramCall(script.Command) { LeavesDaemon = true }, script.User, script.Timeout, cancellation);
-        return new Reading(end.Ok, end.Failure ?? $"exit status {0}") { IsUnasked = end.WasPrevented };
+        var isUnasked = end.WasPrevented || (!end.Ok && !ProgramRun.CanStart(script.Command[0]));
+        return new Reading(end.Ok, end.Failure ?? $"exit status {0}") { IsUnasked = isUnasked };
     }
 
     // is-active exits with 0 for active, reloading and refreshing units (systemctl(1)).

@@ -8,8 +8,6 @@ namespace ClusterPortal.Agent.Host.Inspection.Readiness;
 /// <summary>Finds the programs, units, devices and mount points that a draft names and this host lacks.</summary>
 internal sealed class DraftFiles(DraftCheck draft, CancellationToken end)
 {
-    private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-
     private static readonly TimeSpan LongestLookUp = TimeSpan.FromSeconds(2);
 
     private readonly IReadOnlyList<Mount> _mounts = MountTable.Here();
@@ -79,7 +77,7 @@ internal sealed class DraftFiles(DraftCheck draft, CancellationToken end)
     private Sentence? OfProgram(string program) => IsOnMount(program) ? null : ProgramRun.Find(program) switch
     {
         null => (Sentence)$"there is no program {program}",
-        var path when (File.GetUnixFileMode(path) & Executable) == UnixFileMode.None => (Sentence)$"{path} is not executable",
+        var path when !ProgramRun.CanStart(path) => (Sentence)$"{path} is not executable",
         var path => ScriptHeader.Trouble(path),
     };
 

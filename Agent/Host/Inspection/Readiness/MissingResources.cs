@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Inspection.Readiness;
 
-/// <summary>Finds the scripts, units and agents that this node lacks for its groups, fencing and alerts, before they are needed.</summary>
+/// <summary>Finds the scripts, units and agents that this node lacks for its groups, checks, fencing and alerts.</summary>
 public static class MissingResources
 {
     private const int MostListed = 10;
@@ -19,11 +19,13 @@ public static class MissingResources
             .Where(r => !r.EndsWithLease && !GroupConditions.IsStoredScript(r)).ToList();
         var devices = topology.FenceDevices.Where(d => d.Nodes.Any(n => n != node)).ToList();
         var alertPrograms = MaySendAlerts(topology, node) ? topology.Alerts.Command?.Take(1).ToList() ?? [] : [];
-        if (resources.Count + devices.Count + alertPrograms.Count == 0)
+        var checks = CheckPrograms.Of(topology, node);
+        if (resources.Count + devices.Count + alertPrograms.Count + checks.Count == 0)
             return null;
         var missing = string.Join(", ", resources.Select(r => ResourceKinds.Missing(r) is { } what ? $"{what} ({r.Name})" : null)
             .Concat(devices.Select(d => ProgramRun.Find(d.Agent) is null ? $"{d.Agent} ({d.Name})" : null))
             .Concat(alertPrograms.Select(program => ProgramRun.Find(program) is null ? $"{program} (alerts.command)" : null))
+            .Concat(checks.Select(check => ProgramRun.CanStart(check.Program) ? null : $"{check.Program} ({check.Owner})"))
             .OfType<string>().Take(MostListed));
         foreach (var clone in missing.Length == 0 ? resources.OfType<OcfResource>() : [])
         {

@@ -88,6 +88,20 @@ public static class ProgramRun
         return path.Concat(Folders).Select(f => Path.Combine(f, program)).FirstOrDefault(File.Exists);
     }
 
+    /// <summary>Whether the program is there, and may be executed.</summary>
+    public static bool CanStart(string program)
+    {
+        const UnixFileMode executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+        try
+        {
+            return Find(program) is { } path && (File.GetUnixFileMode(path) & executable) != UnixFileMode.None;
+        }
+        catch (IOException)
+        {
+            return false; // it is being replaced
+        }
+    }
+
     private static ProgramEnd Prevented(ProgramEnd end) =>
         end with { ExitCode = null, Trouble = $"this machine can start no process", WasPrevented = true };
 

@@ -9,7 +9,10 @@ internal class CheckFailedException(Sentence message) : Exception(message.ToStri
 }
 
 /// <summary>This node could not run the check, which says nothing about the server.</summary>
-internal sealed class UnaskedException(Sentence message) : CheckFailedException(message);
+internal sealed class UnaskedException(Sentence message) : CheckFailedException(message)
+{
+    public bool LacksProgram { get; init; }
+}
 
 /// <summary>A database server refuses.</summary>
 /// <param name="code">Its own: an SQLSTATE, or the number of an error of MySQL.</param>

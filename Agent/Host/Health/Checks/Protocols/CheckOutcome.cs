@@ -24,6 +24,9 @@ public readonly record struct CheckOutcome(
     /// <value>An ICMP error ended the attempt, as from a firewall that rejects packets instead of dropping them.</value>
     public bool IsRejected { get; init; }
 
+    /// <value>The check's program is missing or not executable. Unlike other reasons not to count, that does not pass by itself.</value>
+    public bool LacksProgram { get; init; }
+
     public int? HttpStatus { get; init; }
 
     /// <value>Said of thousands of servers, and made once.</value>

@@ -19,6 +19,8 @@ internal static class CommandCheck
         attempt.Heard = CheckOutcome.Readable(end.Said);
         if (end.WasPrevented)
             throw new UnaskedException(end.Reason);
+        if (!end.Ok && !ProgramRun.CanStart(call.Arguments[0]))
+            throw new UnaskedException(end.Reason) { LacksProgram = true };
         attempt.Deadline.ThrowIfCancellationRequested();
         if (attempt.Check.DynamicWeight is true && end.ExitCode is >= 2 and <= 255 and var code)
         {
