@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Execution;
@@ -25,8 +26,8 @@ public sealed partial class GroupRunner
         return isWhole ? Presence.Serving : Presence.Partial;
     }
 
-    /// <summary>For a group that is <see cref="Presence.WithoutCarrier"/>.</summary>
-    internal string InterfaceOf(string group) => _runs[group].Addresses[FirstVip(_runs[group])!].Interface;
+    /// <summary>For a group that is <see cref="Presence.WithoutCarrier"/>, which includes one behind a dead switch port.</summary>
+    internal Sentence LinkTroubleOf(string group) => TroubleOf(_runs[group].Addresses[FirstVip(_runs[group])!].Interface);
 
     /// <summary>Resources are being stopped, so one that has failed is not back yet.</summary>
     internal bool IsStopping(string group) => _runs.GetValueOrDefault(group) is { Phase: RunPhase.Stopping };

@@ -82,7 +82,7 @@ internal sealed class HoldWatch(SignalLog log, GroupRunner runner, PlannedStops 
             var noticedAfter = presence == Presence.WithoutCarrier ? KernelDelay : TimeSpan.Zero;
             group.Confirm(began == _stall.To ? _stall.From : servedUntil - noticedAfter, began);
             var hasLostCarrier = presence == Presence.WithoutCarrier && group.Presence != presence;
-            var fault = hasLostCarrier ? Sentence.Text($"{runner.InterfaceOf(name)} has no carrier") : null;
+            var fault = hasLostCarrier ? Sentence.Text(runner.LinkTroubleOf(name)) : null;
             group.Sample(presence, runner.IsStopping(name), fault, now);
         }
 
