@@ -88,6 +88,8 @@ internal sealed class Approval(string? allow, bool yes, CancellationToken cancel
             throw Refusal("Nothing was changed, because the node could not be switched off.", [.. forecast.Objections]);
         if (!IsStrict)
             return;
+        if (forecast is { Objections.Count: > 0, ErasesChanges: false })
+            throw Refusal("Nothing was changed, because the action would fail now.", [.. forecast.Objections]);
         string[] reasons =
             [.. forecast.Objections, .. PlanView.Messages(Allowance.Exceeding(allow, forecast.Plan.Impacts)), .. forecast.Plan.Caveats];
         if (reasons.Length > 0)

@@ -189,16 +189,18 @@ public sealed class FailoverListTests
         Assert.Equal((onNodes.Cause, onNodes.ConditionError), (onPortal.Cause, onPortal.ConditionError));
     }
 
-    [Fact]
-    public void A_pulled_cable_of_the_last_node_is_no_planned_restart()
+    [Theory]
+    [InlineData("the link goes down", "the link is back", "has no carrier")]
+    [InlineData("the switch port is silent", "the switch port works again", "nor another node answers there")]
+    public void A_lost_link_of_the_last_node_is_no_planned_restart(string fault, string repair, string error)
     {
-        var history = WatchedHistory.Of("A trio.\n3 nodes\ngroup web of service httpd, 192.0.2.1\nstart\nafter 30 s\n"
-            + "standby host2\nstandby host3\nafter 5 s\nthe link goes down on host1\nafter 25 s\nthe link is back on host1\nafter 9 s");
+        var history = WatchedHistory.Of("A trio.\n3 nodes\n2 paths\ngroup web of service httpd, 192.0.2.1\nstart\nafter 30 s\n"
+            + $"standby host2\nstandby host3\nafter 5 s\n{fault} on host1\nafter 25 s\n{repair} on host1\nafter 9 s");
 
         var start = MemberFailovers.WithArrivals([.. history.Events, .. history.Facts], history.Topology).Last();
 
         Assert.Equal((OrderCause.ResourceFailed, true), (start.Story.Cause, start.WasHeld));
-        Assert.EndsWith("has no carrier", start.Story.ConditionError, StringComparison.Ordinal);
+        Assert.EndsWith(error, start.Story.ConditionError, StringComparison.Ordinal);
     }
 
     [Theory]
