@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Inspection.Readiness;
 
-/// <summary>The programs of a node's conditions and health checks. One that is gone leaves its last result standing, unnoticed.</summary>
+/// <summary>The programs of a node's conditions and health checks. Without its program a check keeps its last result.</summary>
 internal static class CheckPrograms
 {
     /// <summary>Each program once, with the name of a condition or virtual service that runs it.</summary>
