@@ -6,7 +6,8 @@ install_for_guides() {
     "user-mode-linux|the guests' kernel|have linux.uml" "openssh-client|runs commands in guests|have ssh" \
     "python3|runs the guides|test -x /usr/bin/python3" "iproute2|makes the networks|have ip" "openssl|the BMCs' keys|have openssl" \
     "qemu-system-x86|runs the guests that have Debian's kernel|have qemu-system-x86_64" "cpio|packs their first files|have cpio" \
-    "kmod|lists their modules|have depmod"
+    "kmod|lists their modules|have depmod" "gcc|compiles a library for user-mode Linux|have gcc" \
+    "libc6-dev|the same|test -e /usr/include/stdio.h"
 }
 
 # The upgrade guide starts from the packages of the previous release, as that release builds them.

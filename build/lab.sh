@@ -68,6 +68,7 @@ install_for_lab() { # uml or qemu
   )
   if [ "$1" = uml ]; then
     packages+=("user-mode-linux|a kernel with ip_vs that runs as a program|have linux.uml")
+    packages+=("gcc|compiles a library for it|have gcc" "libc6-dev|the same|test -e /usr/include/stdio.h")
   else
     packages+=("qemu-system-x86|runs the lab's kernel|have qemu-system-x86_64")
   fi
@@ -87,7 +88,7 @@ boot_uml() {
   modules=$(find /usr/lib/uml/modules -mindepth 1 -maxdepth 1 | sort -V | tail -n 1)
   exec 9>&1 # the guest's second console, where the command writes
   TMPDIR=$(memory_folder "$memory" "$job") \
-    timeout -k 5 "$limit" linux.uml mem="${memory}M" rootfstype=hostfs root=/dev/root rootflags=/ ro \
+    timeout -k 5 "$limit" "$root/build/uml/start" mem="${memory}M" rootfstype=hostfs root=/dev/root rootflags=/ ro \
     init="$root/build/lab/uml-root" lab.modules="$modules" lab.job="$job" lab.out="$out" lab.guest="$root/build/lab/guest" lab.console=/dev/tty1 \
     con=null con0=null,fd:1 con1=null,fd:9 quiet panic=1 >"$job/console" 2>&1
 }

@@ -15,7 +15,7 @@ check_sources() {
   shellcheck --external-sources --check-sourced build/databases/{run,recording} build/stock-kernel/{as,demo,director,agent-tests,precompile}
   shellcheck build/empty-demo build/demo/client build/guides/{arm64-init,numbered-setup} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{check-processor,link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
-  shellcheck build/guides/rocky-files/* build/faults/instruments/alert
+  shellcheck build/guides/rocky-files/* build/faults/instruments/alert build/uml/start
   check_lab_types
   check_fault_table
   check_collection
