@@ -16,7 +16,7 @@ internal sealed class Rerouting
         _interrupts = plan.Impacts.Any(impact => impact.To is not null);
         _services = new(plan.Changes.SelectMany(change => ServicesOf(change, after)), StringComparer.Ordinal);
 
-        // A group's own check may go through any of its services, also through one whose stop the plan has announced.
+        // A group's own check may go through any of its services. After an announced stop, its failure would be no harm.
         if (plan.Impacts.All(impact => impact.Effect != ImpactEffect.Stop))
             _groups.UnionWith(after.Groups.Where(HasChangedService).Select(group => group.Name));
 
