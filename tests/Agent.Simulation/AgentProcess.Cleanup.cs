@@ -4,7 +4,7 @@ namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>
 /// The cleanup that ends a repair. A failed start counts only once it has been undone, and then rules the node out. So the operator
-/// waits for one that has failed already, where later checks need every node: for clones, and for VIPs that a cloud or router delivers.
+/// waits for one that has failed already. Else a fault would outlive "everything is repaired", and later checks need every node.
 /// </summary>
 public sealed partial class AgentProcess
 {

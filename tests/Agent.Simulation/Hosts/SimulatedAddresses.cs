@@ -181,9 +181,11 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
     {
         if (_cluster.RandomStartFailure() is not { } error)
             return null;
-        foreach (var group in process.Topology.Groups.Where(group => group.DeliveredVips().Any(vip => vip.Address == $"{address}")))
+        foreach (var group in process.Topology.Groups.Where(group => group.Resources.Any(IsThisVip)))
             process.StartFails(group.Name);
         return error;
+
+        bool IsThisVip(Resource resource) => resource is IpResource vip && vip.Address == $"{address}";
     }
 
     private void Park(IReadOnlyList<InterfaceAddress> addresses)

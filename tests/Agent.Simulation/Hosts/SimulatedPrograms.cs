@@ -60,7 +60,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
                 _empty[resource] = (group, began + TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
             else if (refusal is null)
                 Run(resource);
-            else if (resource.OnEveryMember)
+            else
                 process.StartFails(group);
             Scored(resource);
             done(refusal);
