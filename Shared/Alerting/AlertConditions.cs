@@ -24,18 +24,28 @@ public static class AlertConditions
         return faults.ConvertAll(p => Of(p, roots.GetValueOrDefault(p.Key), view, silenceSeconds) with { Silenced = silencing.Covers(p) });
     }
 
-    /// <summary>By the key of each fault that follows from another: the fault at the start of that chain.</summary>
+    /// <summary>
+    /// By the key of each fault that follows from another: the fault at the start of that chain. The same warning on several nodes has one
+    /// cause, so the first stands for them all.
+    /// </summary>
     private static Dictionary<string, ClusterProblem> RootsByConsequence(List<ClusterProblem> faults)
     {
         var roots = new Dictionary<string, ClusterProblem>(StringComparer.Ordinal);
-        foreach (var root in RootCause.Of(faults))
+        foreach (var alike in RootCause.Of(faults).GroupBy(root => CauseOf(root.Problem)))
         {
-            foreach (var consequence in root.Consequences)
-                roots.Add(consequence.Key, root.Problem);
+            var incident = alike.SelectMany(root => root.Consequences.Prepend(root.Problem)).ToList();
+            foreach (var consequence in incident.Skip(1))
+                roots.Add(consequence.Key, incident[0]);
         }
 
         return roots;
     }
+
+    private static (string Code, string Words) CauseOf(ClusterProblem root) => root switch
+    {
+        { Code: ProblemCode.HostUnready, Item: { } check } => (root.Code, check),
+        _ => (root.Code, root.Data.GetValueOrDefault("warning") ?? root.Key),
+    };
 
     private static bool IsFault(ClusterProblem problem, ClusterView view) => KindOf(problem) switch
     {

@@ -60,6 +60,7 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
         var ending = open.ExceptBy(faults.Select(Key), Key).Where(a => AlertRecovery.IsShown(a, status, now))
             .Select(a => Counted(a, opens: false)).ToList();
         HoldsEvents = opening.Concat(ending).Any(c => c.Alert.TakesEvents() && c.Seconds <= holdSeconds)
+            || (!view.IsObserved && opening.Exists(MayBecomeLostNode))
             || view.Groups.Any(group => Watching.IsChanging(view, group.Name));
         return
         [
@@ -72,8 +73,8 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
             var key = (Key(alert), opens, IsAwaited: awaited.Contains(Key(alert)));
             var seconds = !opens ? SecondsToResolve : key.IsAwaited ? Math.Max(holdSeconds, FirstStartSeconds)
                 : alert.Kind is ProblemCode.ClusterSilent or ProblemCode.AgentAway ? silenceSeconds : holdSeconds;
-            var beforeMove = opens ? _outages.EarlierLooks(alert) : 0;
-            _looks[key] = opens && AwaitsTest(alert) ? 0 : Math.Max(earlier.GetValueOrDefault(key), beforeMove) + 1;
+            var lasted = opens ? Math.Max(_outages.EarlierLooks(alert), SecondsUnanswered(alert, view)) : 0;
+            _looks[key] = opens && AwaitsTest(alert) ? 0 : Math.Max(earlier.GetValueOrDefault(key), lasted) + 1;
             return new(alert, seconds, Overdue: _looks[key] - seconds);
         }
     }
@@ -89,6 +90,21 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
             _notServedAt.Remove(subject);
         foreach (var alert in open.Where(one => one.Kind == ProblemCode.NotServed))
             _notServedAt[alert.Subject] = now;
+    }
+
+    /// <summary>A node that reboots is still a member for a deadtime. The move off it belongs in the message about its loss.</summary>
+    private bool MayBecomeLostNode(Change change) =>
+        change.Alert is { Kind: ProblemCode.AgentAway, Silenced: false } && change.Seconds + change.Overdue <= holdSeconds;
+
+    /// <summary>The status shows an outage seconds after the tests' first miss. The sender must still see a third of the hold itself.</summary>
+    private int SecondsUnanswered(ClusterAlert alert, ClusterView view)
+    {
+        if (!ClientOutcome.IsOutage(alert.Kind))
+            return 0;
+        var tested = view.Served.OfService(alert.Subject) ?? view.Served.OfGroup(alert.Subject);
+        return tested is { State: ServedState.NotServed, Since: { } firstMiss }
+            ? (int)Math.Clamp((view.Status.At - firstMiss).TotalSeconds, 0, 2.0 * holdSeconds / 3)
+            : 0;
     }
 
     /// <summary>After an outage, clients are back before the observers test again. That looks like a test that is blocked.</summary>

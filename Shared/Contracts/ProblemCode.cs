@@ -209,7 +209,7 @@ public static class ProblemCode
 
     /// <summary>
     /// A <see href="served.md">client test</see> has worked, and now fails on every observer; or the owner has no route to the clients;
-    /// or clients keep connecting to a virtual service, and none completes.
+    /// or clients keep connecting to a virtual service, and none completes; or the clients of a watched VIP still go to its former owner.
     /// </summary>
     /// <manual severity="critical" subject="group, service" details="served.md#the-tests"/>
     public const string NotServed = "not-served";

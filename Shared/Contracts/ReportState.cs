@@ -140,7 +140,7 @@ public static class ReportState
             };
 
     private static bool Same(WatchReport? a, WatchReport? b) => a?.Fault == b?.Fault && a?.StateUnknown == b?.StateUnknown
-        && a?.HandedBack == b?.HandedBack && All(a?.Groups ?? [], b?.Groups ?? [], Same)
+        && a?.HandedBack == b?.HandedBack && All(a?.Groups ?? [], b?.Groups ?? [], Same) && All(a?.Misdirected, b?.Misdirected)
         && All(a?.Changing, b?.Changing) && All(a?.FormerAddresses, b?.FormerAddresses) && All(a?.Settings, b?.Settings);
 
     private static bool All<T>(IReadOnlyList<T>? a, IReadOnlyList<T>? b) =>

@@ -15,6 +15,9 @@ internal enum ServedFault
     /// <summary>The owner has no route to the clients.</summary>
     NoRoute,
 
+    /// <summary>Clients are still sent to a former owner.</summary>
+    Misdirected,
+
     /// <summary>The owner sees the clients' connections stall.</summary>
     Stalls,
 }

@@ -14,6 +14,9 @@ public sealed record WatchReport
     /// <value>The VIPs that the node has had since its agent started, and no longer has.</value>
     public IReadOnlyList<string> FormerAddresses { get; init; } = [];
 
+    /// <value>Those of them whose clients' packets still arrive at this node, which drops them; null: none.</value>
+    public IReadOnlyList<string>? Misdirected { get; init; }
+
     /// <value>Why that software would not take over on this node; null: no reason is known.</value>
     public string? Fault { get; init; }
 

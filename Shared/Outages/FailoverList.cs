@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Outages;
@@ -24,11 +25,35 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
            select failover,
     ];
 
+    /// <value>The outages that the status has shown, and that have ended without a start.</value>
+    public IEnumerable<(Group Group, RecordedOutage Outage)> OutagesWithoutStart =>
+        from declared in record.Topology.Groups
+        let ofServices = IpvsCompiler.ServicesOf(record.Topology, declared).SelectMany(service => record.Of(declared, service))
+        from outage in record.Of(declared).Concat(ofServices).Where(one => ShownCause(one) is not null).DistinctBy(one => one.FirstOrder)
+        where !outage.Lasts && RecordedFailover.Of(declared, outage).Count == 0
+        select (declared, outage);
+
     private List<ClusterEvent> Orders => field ??= [.. events.Where(e => e.Kind == EventKind.OrderGiven).OrderBy(e => e.Order)];
 
     /// <summary>The list needs the events of this kind, as facts or for its causes.</summary>
     public static bool Reads(string kind) => FactEvent.IsFact(kind) || OwnerLoss.Reads(kind)
         || kind is EventKind.OrderGiven or EventKind.ConditionFailed or EventKind.NodeStoodStill;
+
+    /// <summary>One of <see cref="OutagesWithoutStart"/>. It has no nodes, and its cause is the code of the status's problem.</summary>
+    public static FailoverStory Tell(Group group, RecordedOutage outage)
+    {
+        var cause = ShownCause(outage)!;
+        return outage.Downtime.AddTo(new FailoverStory
+        {
+            Id = outage.FirstOrder,
+            Group = group.Name,
+            Addresses = VipsOf(group),
+            Cause = cause.Code,
+            ConditionError = cause.Message,
+            StartedAt = outage.From,
+            Finished = true,
+        });
+    }
 
     /// <summary>With its cause, and with its downtime once the outage has ended.</summary>
     public FailoverStory Tell(RecordedFailover failover, long id)
@@ -37,7 +62,7 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
         {
             Id = id,
             Group = failover.Group.Name,
-            Addresses = [.. failover.Group.Resources.OfType<IpResource>().Select(vip => vip.Address)],
+            Addresses = VipsOf(failover.Group),
             From = failover.From,
             To = failover.To,
             Cause = OrderCause.Watched,
@@ -63,9 +88,14 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
     /// <summary>The coordinator has ordered the start for the very fault that began the outage, so no third node served between.</summary>
     public bool IsOrderedForItsFault(RecordedFailover failover) => OrderedCause(failover) == CauseByFacts(failover);
 
+    private static List<string> VipsOf(Group group) => [.. group.Resources.OfType<IpResource>().Select(vip => vip.Address)];
+
+    private static OutageCause? ShownCause(RecordedOutage outage) =>
+        outage.Facts.Select(StatusFact.CauseOf).LastOrDefault(cause => cause is not null);
+
     private static string CauseByFacts(RecordedFailover failover)
     {
-        var first = failover.Facts[0];
+        var first = failover.Facts.FirstOrDefault(fact => fact.Key.Signal != Signal.Served) ?? failover.Facts[0];
         if (failover.Facts.Any(fact => !fact.IsOwn && fact is { Key.Signal: Signal.Holds, Value: not SignalValue.Good }))
             return OrderCause.NodeLost;
         if (first.Key.Part.StartsWith(SignalKey.Condition, StringComparison.Ordinal))
@@ -106,6 +136,8 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
     {
         if (failover.Facts.FirstOrDefault(fact => fact is { MovesWatchedVip: true, IsArrival: false }) is not { } departure)
             return null;
+        if (Standstill.Around(departure.Key.Node, departure.Order, events) is { } standstill)
+            return Sentence.Text(standstill.Describe());
         var later = record.FactsOf(departure.Key.Subject).Where(fact => fact.Key == departure.Key && fact.Order >= departure.Order);
         return later.OrderBy(fact => fact.Order).TakeWhile(fact => !fact.IsArrival)
             .Select(fact => fact.Said(FactEvent.Detail)).FirstOrDefault(words => words is not null);

@@ -29,7 +29,8 @@ internal static class Narrowing
         var byTest = tests.Where(test => test.Whole.Overlaps(outage.Whole)).GroupBy(test => test.Key.Part, StringComparer.Ordinal).ToList();
         var beginnings = byTest.Select(alike => LastToBegin(alike, outage.Beginning)).OfType<Failure>();
         var ends = byTest.Select(alike => FirstToEnd(alike, outage.End)).OfType<Failure>();
-        var beginning = beginnings.MinBy(test => test.Beginning.To.Place)?.Beginning ?? outage.Beginning;
+        var earliest = beginnings.MinBy(test => test.Beginning.To.Place);
+        var beginning = earliest is null ? outage.Beginning : BeginningBy(earliest, outage.Beginning);
         var end = ends.MaxBy(test => test.End.From.Place)?.End ?? outage.End;
         if (gaps.FirstOrDefault(gap => gap.Beginning.Overlaps(beginning)) is { } first)
             beginning = beginning.Within(first.Beginning);
@@ -37,6 +38,10 @@ internal static class Narrowing
             end = end.Within(last.End);
         return outage with { Beginning = beginning, End = end };
     }
+
+    /// <summary>A former owner's very first test may miss. That does not show that the VIP was served until then.</summary>
+    private static Stretch BeginningBy(Failure test, Stretch shown) =>
+        test.Changes[0].Fact.From is null ? test.Beginning with { From = shown.From } : test.Beginning;
 
     private static Failure? LastToBegin(IEnumerable<Failure> ofOneTest, Stretch bracket) =>
         ofOneTest.Where(test => test.Beginning.Overlaps(bracket)).MaxBy(test => test.Beginning.To.Place);

@@ -56,7 +56,7 @@ public sealed record RecordedFailover(Group Group, RecordedOutage Outage, string
 
     /// <summary>An outage begins with a holder's start if nothing later is known of it. That start has ended an earlier outage.</summary>
     private static bool IsLastSignOfService(Fact arrival, RecordedOutage outage) =>
-        arrival == outage.Facts[0] && arrival.Key.Node == outage.FormerHolder;
+        arrival == outage.Facts.First(fact => fact.Key.Signal != Signal.Served) && arrival.Key.Node == outage.FormerHolder;
 
     /// <summary>A portal tells a start whose fact is overdue, and that fact may still follow.</summary>
     private static bool IsRepeated(Fact arrival, string? holder, List<Fact> since) =>

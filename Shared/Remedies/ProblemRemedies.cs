@@ -235,6 +235,9 @@ public static class ProblemRemedies
     public static Sentence RepairPredecessor(string node) =>
         $"Start the previous software on {node}, or repair the interface or script that its log names.";
 
+    internal static Sentence AnnounceAgain(string node) =>
+        $"Announce the VIP on {node} with arping -U. To make keepalived repeat its announcements, set garp_master_refresh.";
+
     internal static Sentence ReloadKeepalived(string node) =>
         $"Reload keepalived on {node}, so that it logs its state to the journal. If its VRRP process is stopped or gone, restart it.";
 

@@ -53,7 +53,7 @@ public static class RemedyGuide
         ProblemCode.GroupBlocked =>
             [$"If a stop failed: {CleanUp(Group, Node)} If a lost node may still run the group: {ConfirmFenced(Node)}"],
         ProblemCode.AddressNowhere => [CheckInterface(Node)],
-        ProblemCode.NotServed => [CheckOwner(Node), CheckForwarding(Node), CheckNat(Node)],
+        ProblemCode.NotServed => [CheckOwner(Node), CheckForwarding(Node), CheckNat(Node), AnnounceAgain(Node)],
         ProblemCode.PartlyServed =>
             [CheckObserver(Node), AdmitObservers(Node, Group), OpenPort(Group), AnswerAtVip(Group), CheckStalledServer("SERVER"),
                 CheckReturnPath(Node)],

@@ -23,6 +23,7 @@ public sealed class ServedView
         [
             .. view.Groups.Where(group => group.IsWanted).SelectMany(group => Of(view, group.Enabled, seen, traffic))
                 .Select(one => view.PendingAddresses.Contains(one.Address ?? "") ? Pending(one) : one)
+                .Select(one => MisdirectedClients.Correct(view, one))
                 .Select(one => one is { State: ServedState.Served, Service: { } name } && dead.Contains(name) ? OnFallback(one) : one),
         ];
         _vips = All.Where(one => one.Service is null).ToLookup(one => one.Group, StringComparer.Ordinal);

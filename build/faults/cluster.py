@@ -86,9 +86,9 @@ class Cluster:
                 for story in reversed(stories) if VIP in story["addresses"]}
 
     def outages(self, began: float) -> list[Incident]:
-        """Only a portal lists an outage in which nothing has moved or restarted. It gives the high end of the downtime."""
+        """A portal lists an outage in which nothing has started apart from the failovers. It gives the high end of the downtime."""
         history = json.loads(self.run(PORTAL, "clusterportal availability -o json"))
-        return [Incident(None, None, outage["cause"]["code"], 0, seconds(outage["durationMs"]))
+        return [Incident(None, None, outage["cause"]["code"], 0, seconds(outage["durationMs"]), outage["cause"]["message"])
                 for item in history["items"] for outage in item["outages"] if has_ended_since(outage, began)]
 
     def events(self, desk: str, began: float) -> str:

@@ -93,7 +93,8 @@ def interleaved_writers(seen: Observation) -> Iterator[str]:
 
 def shows_fault(cell: Cell, seen: Observation, one: Status) -> bool:
     texts = [problem.text for problem in one.problems if problem.code in cell.problems]
-    return any(cell.fault.is_everywhere or seen.node in text for text in texts)
+    names = [seen.node, *seen.server_addresses]
+    return any(cell.fault.is_everywhere or name in text for text in texts for name in names)
 
 
 def status(cell: Cell, seen: Observation) -> Iterator[str]:
@@ -101,7 +102,9 @@ def status(cell: Cell, seen: Observation) -> Iterator[str]:
         yield from status_in_outage(cell, seen, outage)
     during = [one for one in seen.statuses if seen.struck <= one.at <= seen.repair_began]
     shown = [one for one in during if shows_fault(cell, seen, one)]
-    if cell.problems and not shown:
+    # An outage may begin only with the repair, as when keepalived wakes up.
+    in_outages = [one for outage in outages(seen) for one in seen.statuses if outage.began <= one.at < outage.ended]
+    if cell.problems and not any(shows_fault(cell, seen, one) for one in during + in_outages):
         yield f"It never shows {' or '.join(cell.problems)} for {seen.node}. At the fault's end: {during[-1] if during else 'no answer'}"
     # Fencing repairs a node, and the cluster restarts a service that it runs.
     heals_itself = bool(seen.fenced) or not cell.setup.service.start
@@ -152,10 +155,12 @@ def record(cell: Cell, seen: Observation) -> Iterator[str]:
 
 def first_incident(cell: Cell, seen: Observation, incident: Incident) -> Iterator[str]:
     is_outage = incident.source is None  # its cause is a problem's code
-    if incident.cause not in (cell.problems if is_outage else cell.causes):
+    if incident.cause not in cell.causes + (cell.problems if is_outage else []):
         yield f"The cell does not expect an incident with the cause {incident.cause}."
     if incident.cause == "group-failed" and cell.fault.error not in incident.error:
         yield f'The incident must say "{cell.fault.error}", and says "{incident.error}".'
+    if incident.cause == "group-down" and seen.node not in incident.error:
+        yield f'The incident must name {seen.node}, and says "{incident.error}".'
     if len(seen.incidents) > 1:
         return
     # The loss began after one answer and ended before the next, each within one interval of the client.

@@ -68,6 +68,7 @@ class Incident:
 @dataclass
 class Observation:
     node: str  # the one that the fault struck
+    server_addresses: list[str] = field(default_factory=list)  # of a real server, which the guide adds without a name
     began: float = 0
     struck: float = 0
     repair_began: float = 0

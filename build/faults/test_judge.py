@@ -100,6 +100,11 @@ class JudgeTests(unittest.TestCase):
         self.expect(OUTAGE, replace(outage(), incidents=[]), "record")
         self.expect(OUTAGE, replace(outage(), incidents=[replace(outage().incidents[0], error="httpd is not running")]), "record")
 
+    def test_an_outage_without_a_start_names_its_node(self) -> None:
+        cell = replace(OUTAGE, causes=["group-down"])
+        self.expect(cell, replace(outage(), incidents=[Incident(None, None, "group-down", 24, 26, "app1 is lost.")]))
+        self.expect(cell, replace(outage(), incidents=[Incident(None, None, "group-down", 24, 26, "app2 is lost.")]), "record")
+
     def test_an_open_mark_excuses_only_its_failing_column(self) -> None:
         marked = replace(FAILOVER, open_columns=["inbox"])
         self.assertTrue(Report(marked, replace(failover(), messages=[])).has_passed())

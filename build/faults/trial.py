@@ -109,6 +109,8 @@ class Trial:
     def strike(self, scene: Scene) -> None:
         seen = self.seen
         seen.node = scene.host.name
+        if self.cell.struck is Struck.SERVER:
+            seen.server_addresses = [f"{address}:" for address in scene.host.addresses]
         before = self.cluster.status(self.cluster.desk(seen.node))
         earlier_incidents = self.cluster.incidents(self.cluster.desk(seen.node))
         earlier_fencings = len(self.cluster.fenced())

@@ -41,6 +41,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly RolloutDriver _rollouts;
     private readonly ActionDriver _actions;
     private readonly AlertDuty _alerts;
+    private readonly OutageWitness _outages;
 
     public AgentDaemon(DaemonParts host)
     {
@@ -66,6 +67,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
         // The ways in: the control socket, other members, monitoring and the portal.
         View = new(status, _peers.NewClient(), _handovers);
+        _outages = new(_state, View);
+        _health.WhileTestFails(_outages.Wake);
         var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, View, host);
         _rollouts = new(host.State, () => Memory.Revision!, host.Time, log) { Events = Events };
         _actions = new(host.State.Path, _state.Node, host.Time, log);
@@ -140,6 +143,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _loop.Dispose();
         _peers.Dispose();
         _health.Dispose();
+        _outages.Dispose();
         _vips.Dispose();
         await _directing.DisposeAsync();
         _loop.ReleaseWatchdog();

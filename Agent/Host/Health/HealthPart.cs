@@ -98,6 +98,9 @@ internal sealed class HealthPart : IReportSource, IDisposable
         Conditions = [.. Conditions.Reports, .. report.Conditions],
     };
 
+    /// <inheritdoc cref="VipVerifier.TestFails"/>
+    public void WhileTestFails(Action call) => _verifier?.TestFails = call;
+
     /// <summary>An operator's cleanup.</summary>
     public void Forget(string group)
     {

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net;
 using ClusterPortal.Agent.Linux.Announce;
 using ClusterPortal.Agent.Linux.Interop;
@@ -13,13 +12,9 @@ namespace ClusterPortal.Agent.Linux.Resets;
 /// </summary>
 public sealed unsafe class ResetResponder : IDisposable
 {
-    /// <summary>With more, the socket filter passes all of the host's packets, and only the callback selects.</summary>
-    private const int MostFiltered = 250;
-
     /// <summary>Packets between two pauses of a millisecond, which bounds the work that a flood can cause.</summary>
     private const int Burst = 32;
 
-    private const int LongestHeaders = 80;
     private const string Asked = "answer stale TCP connections";
 
     private readonly PacketSocket _socket = new(Asked);
@@ -35,7 +30,7 @@ public sealed unsafe class ResetResponder : IDisposable
         try
         {
             Configure((FileDescriptor)_socket.Handle);
-            _socket.Filter(Filter(addresses), Asked);
+            _socket.Filter(DestinationFilter.For(addresses), Asked);
             _socket.Listen(interfaceIndex, everyType, Asked);
             _waiter = new(capacity: 1);
         }
@@ -58,22 +53,6 @@ public sealed unsafe class ResetResponder : IDisposable
         _socket.Dispose();
     }
 
-    /// <summary>Classic BPF: frames for this host whose destination ends with the last four bytes of one of the addresses.</summary>
-    private static SocketFilterStep[] Filter(IReadOnlyCollection<IPAddress> addresses)
-    {
-        const ushort load = 0x20, jump = 0x05, jumpIfEqual = 0x15, finish = 0x06; // linux/bpf_common.h
-        const uint etherType = 0xfffff000, packetType = etherType + 4; // SKF_AD_PROTOCOL, SKF_AD_PKTTYPE
-        SocketFilterStep drop = new(finish, 0, 0, 0), keep = new(finish, 0, 0, LongestHeaders);
-        var ends = addresses.Select(address => BinaryPrimitives.ReadUInt32BigEndian(address.GetAddressBytes().AsSpan(^4)));
-        return
-        [
-            new(load, 0, 0, packetType), new(jumpIfEqual, 1, 0, 0), drop,
-            new(load, 0, 0, etherType), new(jumpIfEqual, 0, 2, 0x0800), new(load, 0, 0, 16), new(jump, 0, 0, 3),
-            new(jumpIfEqual, 1, 0, 0x86dd), drop, new(load, 0, 0, 36),
-            .. addresses.Count > MostFiltered ? [keep] : ends.SelectMany(end => new[] { new(jumpIfEqual, 0, 1, end), keep }).Append(drop),
-        ];
-    }
-
     private static void Configure(FileDescriptor socket)
     {
         const int packetLevel = 263, direct = 20, ignoreOutgoing = 23; // SOL_PACKET, PACKET_QDISC_BYPASS, PACKET_IGNORE_OUTGOING
@@ -84,7 +63,7 @@ public sealed unsafe class ResetResponder : IDisposable
 
     private void Run(int interfaceIndex, Func<IPEndPoint, bool> resets)
     {
-        var buffer = new byte[LongestHeaders];
+        var buffer = new byte[DestinationFilter.LongestHeaders];
         for (; !_ended; Thread.Sleep(1))
         {
             try

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Live.Availability;
@@ -64,7 +65,14 @@ public sealed partial class AvailabilityRecorder(
         var facts = watched.Status.Look(watched.View!, cluster.History, cluster.FirstStarts, cluster.NewestReport ?? now, now);
         if (facts.Count == 0)
             return null;
-        var told = facts.ConvertAll(fact => fact.AsEvent(clock, now));
+        var told = facts.ConvertAll(fact => new NodeEvent
+        {
+            Sequence = 0,
+            Order = Microseconds.Since1970(now),
+            At = now,
+            Kind = EventKind.SignalChanged,
+            Data = fact.Particulars(clock.At(now), now),
+        });
         var moves = told.Where((_, i) => facts[i].MovesWatchedVip).ToHashSet();
         return new(head.Id, head.Name, Agent: null, Speaker, told) { IsAlert = moves.Contains };
     }

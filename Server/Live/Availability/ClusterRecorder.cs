@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Alerting;
+using ClusterPortal.Shared.Outages;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Live.Availability;
@@ -8,7 +9,7 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
 {
     private readonly WatchedTime _watched = new(cluster, span => unsaved.Save([span]));
     private ExpectedService _expected = new();
-    private StatusFacts _status = new();
+    private StatusOutages _status = new();
     private ReportedFacts _reported = new();
     private WatchedTableFacts _tables = new();
     private WatchedCauses _causes = new();
@@ -16,7 +17,7 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
 
     /// <summary>Call it once a second, and store the facts before the next call.</summary>
     /// <param name="reportedAt">The newest report or confirmation of any node or probe.</param>
-    public List<PortalFact> Look(
+    public List<StatusFact> Look(
         ClusterView view, ClusterHistory history, FirstStarts starts, DateTimeOffset reportedAt, DateTimeOffset now)
     {
         if (now < _lookedAt || now - _lookedAt > Freshness.ReportBound)
@@ -29,7 +30,7 @@ internal sealed class ClusterRecorder(Guid cluster, UnsavedSpans unsaved)
         return
         [
             .. reported, .. _causes.Look(view, reported, now), .. _tables.Look(view, record, now),
-            .. _status.Look(view, counted, record, now),
+            .. _status.Look(view, counted, record.Present, now),
         ];
     }
 

@@ -27,13 +27,13 @@ internal static class OutageCauses
 
     private static OutageCause AsSeenFromOutside(RecordedOutage outage, Arrival? move, string group, IReadOnlyList<ClusterEvent> history)
     {
-        var shown = outage.Facts.Select(PortalFact.CauseOf).LastOrDefault(cause => cause is not null);
+        var shown = outage.Facts.Select(StatusFact.CauseOf).LastOrDefault(cause => cause is not null);
         var fault = outage.Facts.FirstOrDefault(fact => fact.Key.Signal == Signal.Works && fact.Said(FactEvent.Detail) is not null);
         if (move is null && IsPartOfWatchedMove(outage))
             return OfHolders(outage, group);
         if (move is null)
             return shown ?? OfFault(fault) ?? OfProbe(outage, history) ?? OfHolders(outage, group);
-        if (move.Pause is { } pause)
+        if (move is { Pause: { } pause, HasLostOwnLink: false })
             return OfPause(move, Sentence.Text(pause.Describe()));
         if (shown is not null && (outage.Lasts || outage.Downtime.LowMs >= LongMs))
             return shown with { MoveCause = move.Story.Cause };

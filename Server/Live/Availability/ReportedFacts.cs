@@ -29,14 +29,17 @@ internal sealed class ReportedFacts
     /// <summary>For observers: until when a report showed the value that was told, while it shows another or none.</summary>
     private readonly Dictionary<SignalKey, DateTimeOffset> _agreedUntil = [];
 
+    /// <summary>For observers: when the last change was found. The next bracket must not begin before it, or a short stay is lost.</summary>
+    private readonly Dictionary<SignalKey, DateTimeOffset> _changedAt = [];
+
     private Dictionary<SignalKey, Difference> _differences = [];
     private ClusterView? _previous;
     private DateTimeOffset _lookedAt;
     private (ClusterView View, OutageRecord Record)? _settled;
 
-    public List<PortalFact> Look(ClusterView view, OutageRecord record, DateTimeOffset now)
+    public List<StatusFact> Look(ClusterView view, OutageRecord record, DateTimeOffset now)
     {
-        List<PortalFact> facts = [];
+        List<StatusFact> facts = [];
         if (_settled != (view, record))
         {
             facts.AddRange(Confirmations(view, record));
@@ -92,10 +95,10 @@ internal sealed class ReportedFacts
     private Difference Earliest(Difference found) =>
         _differences.TryGetValue(found.Fact.Key, out var known) && known.Fact.Value == found.Fact.Value ? known : found;
 
-    private List<PortalFact> Confirmations(ClusterView view, OutageRecord record)
+    private List<StatusFact> Confirmations(ClusterView view, OutageRecord record)
     {
         _silent.RemoveWhere(key => view.IsReporting(key.Node));
-        List<PortalFact> facts = [];
+        List<StatusFact> facts = [];
         foreach (var (key, _) in record.Present.Where(one => one is { Key.Signal: Signal.Holds, Value: SignalValue.Good }))
         {
             if (LastHeld(view, key) is { } at && _silent.Add(key))
@@ -154,6 +157,9 @@ internal sealed class ReportedFacts
         if (value is null)
             return null;
         DateTimeOffset? from = _agreedUntil.Remove(key, out var until) ? until : null;
+        if (_changedAt.TryGetValue(key, out var changedAt) && from < changedAt)
+            from = changedAt;
+        _changedAt[key] = now;
         return new(new(key, told, value.Value, from, now) { IsWatched = true }, now);
     }
 
@@ -169,5 +175,5 @@ internal sealed class ReportedFacts
         return new(new(key, told, SignalValue.Bad, from, now) { IsWatched = !waits }, waits ? now + Patience : now);
     }
 
-    private sealed record Difference(PortalFact Fact, DateTimeOffset DueAt);
+    private sealed record Difference(StatusFact Fact, DateTimeOffset DueAt);
 }

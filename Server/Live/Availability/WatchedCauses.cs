@@ -13,7 +13,7 @@ internal sealed class WatchedCauses
     private readonly Dictionary<SignalKey, DateTimeOffset> _unexplained = [];
 
     /// <param name="reported">The facts of this look.</param>
-    public List<PortalFact> Look(ClusterView view, IEnumerable<PortalFact> reported, DateTimeOffset now)
+    public List<StatusFact> Look(ClusterView view, IEnumerable<StatusFact> reported, DateTimeOffset now)
     {
         foreach (var fact in reported.Where(fact => fact.MovesWatchedVip))
         {
@@ -23,7 +23,7 @@ internal sealed class WatchedCauses
                 _unexplained.Remove(fact.Key);
         }
 
-        List<PortalFact> causes = [];
+        List<StatusFact> causes = [];
         foreach (var (key, leftAt) in _unexplained.ToList())
         {
             var fault = FaultOf(view, key.Node);

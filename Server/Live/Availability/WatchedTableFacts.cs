@@ -19,14 +19,14 @@ internal sealed class WatchedTableFacts
 
     public static bool Tells(SignalKey key) => key is { Signal: Signal.Works, Part: Part };
 
-    public List<PortalFact> Look(ClusterView view, OutageRecord record, DateTimeOffset now)
+    public List<StatusFact> Look(ClusterView view, OutageRecord record, DateTimeOffset now)
     {
         var earlier = _readings;
         if (!ReferenceEquals(view, _view))
             _readings = Read(view);
         _view = view;
         var changes = _readings.Select(one => Change(one.Key, one.Value, earlier.GetValueOrDefault(one.Key), record, now));
-        return [.. changes.OfType<PortalFact>(), .. Ended(view, record, now)];
+        return [.. changes.OfType<StatusFact>(), .. Ended(view, record, now)];
     }
 
     private static Dictionary<SignalKey, Reading> Read(ClusterView view)
@@ -59,7 +59,7 @@ internal sealed class WatchedTableFacts
     private static SignalValue ValueOf(VirtualService service, NodeReport report, ServiceReport? row) =>
         new ServiceView(service, report, row, Checks: []).Outage(report.RevisionNumber) is null ? SignalValue.Good : SignalValue.Bad;
 
-    private static PortalFact? Change(SignalKey key, Reading reading, Reading? earlier, OutageRecord record, DateTimeOffset now)
+    private static StatusFact? Change(SignalKey key, Reading reading, Reading? earlier, OutageRecord record, DateTimeOffset now)
     {
         var told = record.Present.GetValueOrDefault(key, key.Usual);
         if (reading.Value == told)
@@ -83,11 +83,11 @@ internal sealed class WatchedTableFacts
     }
 
     /// <summary>After a take-over, the agent tells its own facts. A standby's empty table must not count against it any longer.</summary>
-    private static IEnumerable<PortalFact> Ended(ClusterView view, OutageRecord record, DateTimeOffset now) =>
+    private static IEnumerable<StatusFact> Ended(ClusterView view, OutageRecord record, DateTimeOffset now) =>
         from signal in record.Present
         where Tells(signal.Key) && signal.Value != SignalValue.Good
         where view.ReportOf(signal.Key.Node) is { } report && !(report.HasWatch() && report.Table.Kind == TableKind.Kernel)
-        select new PortalFact(signal.Key, signal.Value, SignalValue.Good, From: null, now);
+        select new StatusFact(signal.Key, signal.Value, SignalValue.Good, From: null, now);
 
     /// <param name="Holds">The node has the service's group.</param>
     /// <param name="TrueAt">The table was read no earlier.</param>

@@ -23,6 +23,9 @@ internal sealed record Arrival(ClusterEvent Started, FailoverStory Story)
     /// <value>It is no failover: only its VIPs were gone during that pause.</value>
     public bool WasOnlyPaused { get; init; }
 
+    /// <value>That pause was only the former owner's lost carrier.</value>
+    public bool HasLostOwnLink { get; init; }
+
     /// <value>The former owner had kept its services running.</value>
     public bool WasHeld { get; init; }
 
@@ -57,7 +60,8 @@ internal sealed record Arrival(ClusterEvent Started, FailoverStory Story)
         return new(started, story)
         {
             Pause = pause,
-            WasOnlyPaused = scene.IsResumed && pause is not null,
+            WasOnlyPaused = NetworkPause.WasOnlyPaused(scene),
+            HasLostOwnLink = pause?.IsOnlyOwnersLink(scene) == true,
             WasHeld = scene.Departure.IsHeld,
             Fact = facts.ArrivalOf(started),
             FailedCondition = story.ConditionFailureAmong(scene.BeforeBegin),

@@ -27,7 +27,7 @@ internal static class FailoverStories
         var scenes = topology.Groups.Where(group => !group.OnEveryMember).SelectMany(group => Scene.Of(group, history, presence, topology))
             .ToList();
         var timed = from scene in scenes
-                    where !IsNoMove(scene) && !WasOnlyPaused(scene) && !facts.Refute(scene)
+                    where !IsNoMove(scene) && !NetworkPause.WasOnlyPaused(scene) && !facts.Refute(scene)
                     let order = facts.FailoverOf(scene.Started) is { } failover ? OrderOf(failover) : scene.First.Order
                     select new Entry(order, () => Tell(scene, facts, now));
         var untimed = WithoutScene(facts, scenes).Select(move => new Entry(OrderOf(move), () => facts.Tell(move)));
@@ -50,12 +50,10 @@ internal static class FailoverStories
     /// <summary>Stopped because it was declared so: nothing is to come.</summary>
     private static bool IsNoMove(Scene scene) => scene.Group.Disabled && scene.Move.To is null;
 
-    private static bool WasOnlyPaused(Scene scene) => scene.IsResumed && NetworkPause.Of(scene) is not null;
-
     public static FailoverStory Tell(Scene scene, MoveFacts facts, long now)
     {
         if (facts.Overruling(scene) is { } failover)
-            return facts.Tell(failover) with { Id = scene.First.Id };
+            return facts.Tell(failover); // the scene's first event may be that of another move
         var told = Standstill.Explain(facts.WithDowntime(Tell(scene, now), scene), scene.First.Order, scene.History);
         var story = facts.FailoverOf(scene.Started)?.AddFaultTo(told) ?? told;
         var awaitsFacts = story.DowntimeMs is null && Math.Abs(now - (scene.Started?.Order ?? 0)) < FactsMicroseconds

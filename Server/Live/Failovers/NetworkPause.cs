@@ -23,6 +23,9 @@ internal sealed record NetworkPause(ClusterEvent Report)
         return isExplained && pause.Includes(stop) ? pause : null;
     }
 
+    /// <summary>The scene is no failover: only the group's VIPs were gone, during a pause.</summary>
+    public static bool WasOnlyPaused(Scene scene) => scene.IsResumed && Of(scene) is { } pause && !pause.IsOnlyOwnersLink(scene);
+
     /// <summary>The reported pause that includes this moment, if any.</summary>
     /// <param name="order">As <see cref="NodeEvent.Order"/>.</param>
     public static NetworkPause? Around(long order, IEnumerable<ClusterEvent> history) => history
@@ -46,6 +49,13 @@ internal sealed record NetworkPause(ClusterEvent Report)
 
     /// <summary>It happened in the pause, or in the recovery from it.</summary>
     public bool Includes(ClusterEvent e) => Includes(e.Order);
+
+    /// <summary>A pair reports one node's lost carrier as a pause too. A switch that reboots takes the carrier from both.</summary>
+    public bool IsOnlyOwnersLink(Scene scene)
+    {
+        var failures = scene.History.Where(e => e.Kind is EventKind.ConditionFailed or EventKind.GroupFailed).Where(Includes);
+        return scene is { Topology.Nodes.Count: 2, Trouble.Cause: OrderCause.ResourceFailed } && failures.All(e => e.Node == scene.Move.From);
+    }
 
     /// <summary>The group has moved or restarted.</summary>
     public bool Names(string group) => Report.List("groups").Contains(group, StringComparer.Ordinal);

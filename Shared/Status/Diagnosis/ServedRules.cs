@@ -100,6 +100,7 @@ internal static class ServedRules
     {
         ServedFault.NoRoute when isDown => "no-route",
         ServedFault.NoRoute or ServedFault.Stalls => "stalls",
+        ServedFault.Misdirected => "misdirected",
         ServedFault.NoPing => NoPing,
         ServedFault.ClosedPort => "closed-port",
         _ => null,
@@ -114,6 +115,7 @@ internal static class ServedRules
         ServedFault.Stalls when status.State == ServedState.NotServed => ProblemRemedies.CheckForwarding(Some(owners)),
         ServedFault.Stalls when status.StalledServers.Count > 0 => ProblemRemedies.CheckStalledServer(Some(status.StalledServers)),
         ServedFault.NoRoute or ServedFault.Stalls => ProblemRemedies.CheckReturnPath(Some(owners)),
+        ServedFault.Misdirected => ProblemRemedies.AnnounceAgain(Some(owners)),
         ServedFault.ClosedPort => ProblemRemedies.OpenPort(status.Group),
         _ when status.Evidence == ServedEvidence.Traffic => ProblemRemedies.AdmitObservers(Some(observers), status.Group),
         _ when status.State == ServedState.Served => ProblemRemedies.CheckObserver(Some(observers)),

@@ -33,6 +33,22 @@ public sealed class HybridClockTests
         Assert.Equal(follows, clock.Next() - right is > 0 and < 1_000);
     }
 
+    [Theory]
+    [InlineData(8, true)]
+    [InlineData(9, false)]
+    public void It_follows_a_corrected_wall_clock_if_that_agrees_with_a_node_that_has_gone_since(int hoursBack, bool follows)
+    {
+        var time = new FakeTimeProvider();
+        var right = new HybridClock(time).Next();
+        var clock = new HybridClock(time);
+        time.AdjustTime(time.GetUtcNow() + TimeSpan.FromHours(8));
+        clock.Next();
+        clock.Heard(right);
+        time.AdjustTime(time.GetUtcNow() - TimeSpan.FromHours(hoursBack));
+
+        Assert.Equal(follows, clock.Next() - right < 1_000);
+    }
+
     [Fact]
     public void It_is_ahead_of_what_was_heard()
     {

@@ -209,6 +209,35 @@ public sealed class WatchedClusterTests
         Assert.Contains(portal.Incidents(), one => one.Cause.Message.StartsWith("On lb1, keepalived's", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_short_stay_on_the_backup_is_two_failovers(int seconds)
+    {
+        var portal = new Availability.PlayedCluster();
+        portal.Play(Calm, looks: 5);
+        portal.Play(Watched("lb2"), seconds);
+        portal.Happen(0, "lb1", EventKind.NodeStoodStill, ("durationMs", "5000"));
+        portal.Play(Calm, looks: 20);
+
+        Assert.Equal([("lb1", null), ("lb2", "lb1 did not run for 5 s.")],
+            portal.History.Failovers(most: 20, portal.Now).Select(story => (story.To, story.ConditionError)));
+    }
+
+    [Fact]
+    public void Clients_that_are_still_sent_to_the_former_master_are_not_served()
+    {
+        var status = Told(Calm, "lb2", watch => watch with { FormerAddresses = [Vip], Misdirected = [Vip] });
+        var someArrive = status.With("lb1", report => report with { Traffic = [new("vip", Vip, 80) { Completes = true }] });
+
+        var problem = Assert.Single(ClusterView.Of(status).Problems, one => one.Code == ProblemCode.NotServed);
+        Assert.Equal($"{Vip} is not served. lb1 has the VIP, but clients' packets still go to lb2.", problem.Message);
+        Assert.StartsWith("Announce the VIP on lb1", problem.Remedy.Message, StringComparison.Ordinal);
+        Assert.Equal(("bad", "misdirected"), (ClusterView.Of(status).Verdict.Grade, ClusterView.Of(status).Verdict.Data["reason"]));
+        Assert.Equal(["partly-served vip"], Faults(someArrive));
+        Assert.Empty(Faults(Changing(status, "lb1")));
+    }
+
     [Fact]
     public void A_script_that_fails_on_both_nodes_is_an_outage_unless_the_service_answers_at_the_VIP()
     {

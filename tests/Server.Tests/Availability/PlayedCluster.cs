@@ -112,10 +112,10 @@ internal sealed class PlayedCluster
     private IReadOnlyList<AvailabilitySpan> Spans() => OutageSpans.WithNewest([.. _stored.Values], History, _last with { At = Now });
 
     /// <summary>By the clock that the played agents share.</summary>
-    private IEnumerable<(string, string)> Particulars(PortalFact fact)
+    private IEnumerable<(string, string)> Particulars(StatusFact fact)
     {
         var clock = new PortalClock(new Microsoft.Extensions.Time.Testing.FakeTimeProvider(Now));
-        var data = fact.AsEvent(clock, Now).Data.Where(one => one.Key != FactEvent.Clock);
+        var data = fact.Particulars(clock.At(Now), Now).Where(one => one.Key != FactEvent.Clock);
         return data.Select(one => (one.Key, one.Value)).Append(PlayedFacts.Stamp(Us(0)));
     }
 

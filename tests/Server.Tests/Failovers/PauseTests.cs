@@ -131,6 +131,20 @@ public sealed class PauseTests
     }
 
     [Theory]
+    [InlineData("the cables of host1 are pulled\nafter 25 s\nthe cables of host1 are back, and forward after 1 s",
+        OrderCause.ResourceFailed)]
+    [InlineData("the switch reboots\nafter 25 s\nthe switch forwards for host1, host2", null)]
+    public void The_lost_carrier_of_only_one_node_of_a_pair_is_its_own_fault(string fault, string? listed)
+    {
+        const string alone = "A pair.\n2 nodes\nquorum as two nodes\ngroup web of 192.0.2.1\nstart\nstandby host2\nafter 30 s\n";
+        var history = WatchedHistory.Of($"{alone}{fault}\nafter 20 s");
+
+        Assert.Contains(history.Events, e => e.Kind == EventKind.NetworkPaused);
+        var stories = history.AsHeld(history.Topology).Failovers(most: 20, history.Events[^1].At);
+        Assert.Equal(listed, stories.SingleOrDefault(story => story.Cause != OrderCause.FirstStart)?.Cause);
+    }
+
+    [Theory]
     [InlineData(ProblemCode.NoQuorum)]
     [InlineData(ProblemCode.NodeLost)]
     public void A_pause_that_has_opened_an_alert_is_not_sent_again(string kind)

@@ -55,6 +55,9 @@ internal sealed partial class VipVerifier : IDisposable
     /// <value>Called in each round.</value>
     public Func<IReadOnlyList<OwnerDoubt>> Doubts { get; init; } = () => [];
 
+    /// <summary>Called in each round in which a test that has worked fails.</summary>
+    public Action? TestFails { get; set; }
+
     /// <value>Readable from any thread.</value>
     public IReadOnlyList<VipObservation> Reports => IsAlive ? _reports : [];
 
@@ -166,6 +169,8 @@ internal sealed partial class VipVerifier : IDisposable
         Signals?.Sample(_tests.Vips, now);
         var hasChanged = _observations.Update(_tests.Vips, now);
         _reports = _observations.Entries;
+        if (_reports.Any(one => one is { State: ObservationState.Failed, Worked: true }))
+            TestFails?.Invoke();
         if (!hasChanged)
             return;
         _worked.Keep(_tests.Known);

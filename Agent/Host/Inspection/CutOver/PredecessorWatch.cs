@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
@@ -30,6 +31,8 @@ internal sealed partial class PredecessorWatch : IDisposable
     private readonly StatePart _state;
     private readonly Observer _observer;
     private readonly WatchedVips _vips;
+    private readonly FormerVips _former;
+    private readonly ObserverStandstills _standstills;
     private readonly WatchedTable _table;
     private readonly WatchedFiles _files;
     private readonly AddressWatch _changes;
@@ -47,6 +50,8 @@ internal sealed partial class PredecessorWatch : IDisposable
         _log = state.Log<PredecessorWatch>();
         _faults = new(observer.Keepalived);
         _vips = new(state.Host.Kernel);
+        _former = new(state.Host.Kernel);
+        _standstills = new(state.Events);
         _table = new(state.Node, state.Host.Kernel.Ipvs);
         _files = new(state.Node);
         _changes = new(state.Host.Kernel, _kernelThread, _ => ReadVips(), _log);
@@ -57,6 +62,9 @@ internal sealed partial class PredecessorWatch : IDisposable
     }
 
     private ClusterTopology Topology => _state.Topology()!;
+
+    /// <value>A director sends a real server packets for the VIP on purpose.</value>
+    private bool MayLoseClients => _state.Host.ResetsClients && !ServerMachines.Of(Topology).All.Any(server => server.Name == _state.Node);
 
     /// <param name="report">With its <see cref="NodeReport.CutOver"/>.</param>
     public NodeReport AddTo(NodeReport report)
@@ -90,6 +98,8 @@ internal sealed partial class PredecessorWatch : IDisposable
         _changes.Dispose();
         _kernelThread.Dispose();
         _daemonThread.Dispose();
+        _former.Dispose();
+        _standstills.Dispose();
     }
 
     [LoggerMessage(LogLevel.Warning, "cannot watch the previous software: {Reason}")]
@@ -108,14 +118,16 @@ internal sealed partial class PredecessorWatch : IDisposable
     {
         var earlier = _held;
         _held = Try(NewVipReading, unknown: new([], new()));
-        if (!_held.Addresses.SequenceEqual(earlier.Addresses))
+        if (!_held.Addresses.SequenceEqual(earlier.Addresses) || _held.Watch.Misdirected?.Count != earlier.Watch.Misdirected?.Count)
             _state.Board.Changed();
     }
 
     private VipReading NewVipReading()
     {
         var (addresses, watch) = _vips.Read(Topology, LeaseClock.Now);
-        return new(addresses, watch);
+        var former = addresses.Where(vip => MayLoseClients && watch.FormerAddresses.Contains(vip.Address, StringComparer.Ordinal));
+        var misdirected = Try(() => _former.WithClients(former, LeaseClock.Now), unknown: []);
+        return new(addresses, watch with { Misdirected = misdirected.Count > 0 ? misdirected : null });
     }
 
     private void FollowTable()

@@ -30,7 +30,10 @@ internal sealed class MachineWatch(string node, IKernel kernel, NameWatch? names
     private void LookAgainAndAgain()
     {
         Look();
-        _worker.PostAt(LeaseClock.Now + Interval, LookAgainAndAgain);
+
+        // All nodes look at the full minute, so that a fault which they share is one alert.
+        var intoMinute = TimeSpan.FromTicks(DateTimeOffset.UtcNow.Ticks % Interval.Ticks);
+        _worker.PostAt(LeaseClock.Now + Interval - intoMinute, LookAgainAndAgain);
     }
 
     private void Look()

@@ -12,10 +12,15 @@ public sealed class HybridClock(TimeProvider time)
 
     private long _last;
 
+    /// <summary>The last reading heard, if it showed this clock to be far ahead. Its node may be gone when NTP steps the wall clock.</summary>
+    private long _heardBehind = long.MaxValue;
+
     /// <summary>A reading above every earlier one.</summary>
     public long Next()
     {
         var wall = Wall();
+        if (wall > Volatile.Read(ref _heardBehind) - FurthestAhead)
+            LeaveFuture(wall);
         while (true)
         {
             var last = Volatile.Read(ref _last);
@@ -36,6 +41,7 @@ public sealed class HybridClock(TimeProvider time)
             return;
         if (reading > wall - FurthestAhead)
             LeaveFuture(wall);
+        Volatile.Write(ref _heardBehind, Current > reading + (2 * FurthestAhead) ? reading : long.MaxValue);
         long last;
         while (reading > (last = Volatile.Read(ref _last)))
         {

@@ -1,14 +1,13 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Outages;
-using ClusterPortal.Shared.Status;
 
-namespace ClusterPortal.Server.Live.Availability;
+namespace ClusterPortal.Shared.Status;
 
 /// <summary>
 /// Tells the outages that the status shows, with their causes. The status learns late of both ends, so the brackets are wide, and the
 /// nodes' own facts narrow them.
 /// </summary>
-internal sealed class StatusFacts
+public sealed class StatusOutages
 {
     private const int MostCauses = 3;
 
@@ -24,16 +23,21 @@ internal sealed class StatusFacts
     private static readonly TimeSpan LongestTestPause = TimeSpan.FromSeconds(30);
 
     private Dictionary<SignalKey, Shown> _shown = [];
-    private (IReadOnlyList<ClientOutcome> Outcomes, OutageRecord Record)? _settled;
+    private (IReadOnlyList<ClientOutcome> Outcomes, IReadOnlyDictionary<SignalKey, SignalValue> Present)? _settled;
 
-    /// <param name="counted">See <see cref="ExpectedService"/>.</param>
-    public List<PortalFact> Look(ClusterView view, IReadOnlyList<ClientOutcome> counted, OutageRecord record, DateTimeOffset now)
+    /// <value>The last look has found no outage.</value>
+    public bool IsIdle => _shown.Count == 0;
+
+    /// <param name="counted">The groups and services whose outages are to be told.</param>
+    /// <param name="present">What has been told of each signal.</param>
+    public List<StatusFact> Look(
+        ClusterView view, IReadOnlyList<ClientOutcome> counted, IReadOnlyDictionary<SignalKey, SignalValue> present, DateTimeOffset now)
     {
-        if (_settled == (counted, record) || !view.Observers.Any())
+        if (_settled == (counted, present) || !view.Observers.Any())
             return [];
         var before = _shown;
         _shown = Outages(counted).ToDictionary(one => one.Key, one => Follow(before.GetValueOrDefault(one.Key), one.Outcome, view, now));
-        var told = record.Present.Keys.Where(key => key.Signal == Signal.Served && record.Present[key] == SignalValue.Bad).ToHashSet();
+        var told = present.Keys.Where(key => key.Signal == Signal.Served && present[key] == SignalValue.Bad).ToHashSet();
         var facts = told.Where(key => !_shown.ContainsKey(key)).Select(key => End(key, before.GetValueOrDefault(key), now)).ToList();
         foreach (var (key, shown) in _shown.Where(one => now - one.Value.Since >= Patience))
         {
@@ -44,7 +48,7 @@ internal sealed class StatusFacts
                 facts.Add(new(key, SignalValue.Bad, SignalValue.Bad, now, now) { Cause = shown.Cause });
         }
 
-        _settled = _shown.Count == 0 && facts.Count == 0 ? (counted, record) : null;
+        _settled = IsIdle && facts.Count == 0 ? (counted, present) : null;
         return facts;
     }
 
@@ -72,7 +76,7 @@ internal sealed class StatusFacts
         var roots = outcome.Outage is null ? [] : RootsOf(outcome.Outage, view);
         var isTested = outcome.Seen.State == ServedState.NotServed;
         if (known is null)
-            return new(now, CauseOf(outcome, roots), roots.Count, isTested, now);
+            return new(now, CauseOf(outcome, roots), roots.Count, isTested, now) { FirstMiss = isTested ? outcome.Seen.Since : null };
         var shown = known with { IsTested = isTested, Until = now };
 
         // The first reports of a change contradict each other, so their words last only until the outage is told.
@@ -82,15 +86,20 @@ internal sealed class StatusFacts
     }
 
     /// <summary>A test misses an interval after its last answer, and fails a grace later. A dead node is noticed no later.</summary>
-    private static PortalFact Beginning(SignalKey key, Shown shown, ClusterView view)
+    private static StatusFact Beginning(SignalKey key, Shown shown, ClusterView view)
     {
         var deadtime = TimeSpan.FromMilliseconds(view.Status.Topology.Timing.DeadtimeMs);
         var unnoticed = TestInterval + deadtime + (2 * Lag);
-        return new(key, SignalValue.Good, SignalValue.Bad, shown.Since - unnoticed, shown.Since) { Cause = shown.Cause };
+        var from = shown.Since - unnoticed;
+
+        // A check that waits for its timeouts fails later still.
+        if (shown.FirstMiss - TestInterval is { } answered && answered < from && from - answered < LongestTestPause)
+            from = answered;
+        return new(key, SignalValue.Good, SignalValue.Bad, from, shown.Since) { Cause = shown.Cause };
     }
 
     /// <param name="last">Null: another portal or process has seen it.</param>
-    private static PortalFact End(SignalKey key, Shown? last, DateTimeOffset now)
+    private static StatusFact End(SignalKey key, Shown? last, DateTimeOffset now)
     {
         if (last is null)
             return new(key, SignalValue.Bad, SignalValue.Good, From: null, now);
@@ -121,5 +130,9 @@ internal sealed class StatusFacts
     /// <param name="Roots">How many root problems its cause names.</param>
     /// <param name="IsTested">Failing tests show it, so only the next test can end it.</param>
     /// <param name="Until">The last look that found it.</param>
-    private sealed record Shown(DateTimeOffset Since, OutageCause Cause, int Roots, bool IsTested, DateTimeOffset Until);
+    private sealed record Shown(DateTimeOffset Since, OutageCause Cause, int Roots, bool IsTested, DateTimeOffset Until)
+    {
+        /// <value>When the test began to miss that showed it first; null: no test did.</value>
+        public DateTimeOffset? FirstMiss { get; init; }
+    }
 }

@@ -1,11 +1,9 @@
-using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Outages;
 
-namespace ClusterPortal.Server.Live.Availability;
+namespace ClusterPortal.Shared.Outages;
 
-/// <summary>A fact that the portal tells, with its bracket by the portal's wall clock.</summary>
-internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue Value, DateTimeOffset? From, DateTimeOffset To)
+/// <summary>A fact that a portal or a node draws from the cluster's status, with its bracket by its own wall clock.</summary>
+public sealed record StatusFact(SignalKey Key, SignalValue Former, SignalValue Value, DateTimeOffset? From, DateTimeOffset To)
 {
     private const string Code = "code";
     private const string MoveCause = "moveCause";
@@ -26,9 +24,10 @@ internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue
         ? new(code, message) { MoveCause = fact.Said(MoveCause) }
         : null;
 
-    public NodeEvent AsEvent(PortalClock clock, DateTimeOffset now)
+    /// <summary>The data of its event.</summary>
+    /// <param name="reading">What the teller's steady clock shows now.</param>
+    public Dictionary<string, string> Particulars(ClockReading reading, DateTimeOffset now)
     {
-        var reading = clock.At(now);
         var fact = new Fact(Key, Former, Value, From is { } from ? At(from) : null, At(To));
         var data = FactEvent.Particulars([fact], reading).ToDictionary(StringComparer.Ordinal);
         if (IsWatched)
@@ -43,7 +42,7 @@ internal sealed record PortalFact(SignalKey Key, SignalValue Former, SignalValue
 
         if (Cause?.MoveCause is { } cause)
             data[MoveCause] = cause;
-        return new() { Sequence = 0, Order = Microseconds.Since1970(now), At = now, Kind = EventKind.SignalChanged, Data = data };
+        return data;
 
         ClockReading At(DateTimeOffset wall) => reading.At(reading.Us + (long)(wall - now).TotalMicroseconds);
     }
