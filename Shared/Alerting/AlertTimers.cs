@@ -96,7 +96,7 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     private bool MayBecomeLostNode(Change change) =>
         change.Alert is { Kind: ProblemCode.AgentAway, Silenced: false } && change.Seconds + change.Overdue <= holdSeconds;
 
-    /// <summary>The status shows an outage seconds after the tests' first miss. The sender must still see a third of the hold itself.</summary>
+    /// <summary>The status shows an outage seconds after a test's first miss. The sender must see a third of the hold itself.</summary>
     private int SecondsUnanswered(ClusterAlert alert, ClusterView view)
     {
         if (!ClientOutcome.IsOutage(alert.Kind))

@@ -14,6 +14,9 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
     /// <summary>The coordinator's order and the end of the start that it asks for are at most this far apart.</summary>
     private const long LongestStartUs = 600_000_000;
 
+    /// <summary>A portal notices within this time that a node no longer reports.</summary>
+    private const long LongestSilenceUs = 10_000_000;
+
     /// <value>For each group, oldest first. Clones do not move, and a start in place by watched software is no failover.</value>
     public IReadOnlyList<RecordedFailover> All => field ??=
     [
@@ -134,7 +137,12 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
     /// <summary>What was wrong with the node that the group has left; null: nothing that its agent has seen.</summary>
     private string? WatchedFault(RecordedFailover failover)
     {
-        if (failover.Facts.FirstOrDefault(fact => fact is { MovesWatchedVip: true, IsArrival: false }) is not { } departure)
+        // A silent node's departure is found after its successor's arrival, so it may be among the facts of the next move.
+        var departures = record.FactsOf(Subjects.Group(failover.Group.Name))
+            .Where(fact => fact is { MovesWatchedVip: true, IsArrival: false } && fact.Key.Node == failover.From).ToList();
+        var departure = departures.Find(failover.Facts.Contains)
+            ?? departures.Find(fact => fact.Order - failover.Arrival!.Order is >= 0 and < LongestSilenceUs);
+        if (departure is null)
             return null;
         if (Standstill.Around(departure.Key.Node, departure.Order, events) is { } standstill)
             return Sentence.Text(standstill.Describe());

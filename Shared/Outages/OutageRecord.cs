@@ -64,6 +64,10 @@ public sealed class OutageRecord
         return answer is null ? gap with { IsBounded = false } : gap with { Whole = gap.Whole with { To = answer.Bracket.To } };
     }
 
+    /// <summary>What one side of a split has seen counts only if the holder's service was in doubt too, as behind a silent port.</summary>
+    private static bool IsConfirmed(Failure shown, List<Gap> gaps) =>
+        !StatusFact.WasOneSided(shown.Changes[0].Fact) || gaps.Exists(gap => gap.Whole.Overlaps(shown.Whole));
+
     /// <param name="service">Its subject; null for the group's VIPs.</param>
     private List<RecordedOutage> Find(Group group, string? service)
     {
@@ -74,7 +78,8 @@ public sealed class OutageRecord
         var gaps = HolderGaps.Of(changes, clocks).ConvertAll(gap => Widening.ByTests(Narrowing.ByChecks(gap, tests), tests));
         if (!group.OnEveryMember && group.DeliveredVips().Any())
             gaps = gaps.ConvertAll(gap => UntilAnswered(gap, changes));
-        var shown = Failure.Of(changes, Signal.Served).Select(outage => Narrowing.OfStatus(outage, tests, gaps).AsGap());
+        var shown = Failure.Of(changes, Signal.Served).Where(outage => IsConfirmed(outage, gaps))
+            .Select(outage => Narrowing.OfStatus(outage, tests, gaps).AsGap());
         var joined = Gap.Joined([.. gaps, .. shown]);
         var outages = new OutageSizes(clocks).Of(joined, ProbedOf(group, service, joined));
         outages.RemoveAll(outage => IsBeforeFirstService(outage, changes));

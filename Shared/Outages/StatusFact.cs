@@ -7,6 +7,7 @@ public sealed record StatusFact(SignalKey Key, SignalValue Former, SignalValue V
 {
     private const string Code = "code";
     private const string MoveCause = "moveCause";
+    private const string OneSided = "oneSided";
 
     /// <value>Null unless the status shows an outage.</value>
     public OutageCause? Cause { get; init; }
@@ -17,12 +18,17 @@ public sealed record StatusFact(SignalKey Key, SignalValue Former, SignalValue V
     /// <value>An observer has seen it of the previous software.</value>
     public bool IsWatched { get; init; }
 
+    /// <value>A node tells it that does not hear the group's owner, so the fault may be that node's own.</value>
+    public bool IsOneSided { get; init; }
+
     public bool MovesWatchedVip => IsWatched && Key.Signal == Signal.Holds && Former != Value;
 
     /// <summary>Null unless the fact is an outage in the status.</summary>
     public static OutageCause? CauseOf(Fact fact) => fact.Said(Code) is { } code && fact.Said(FactEvent.Detail) is { } message
         ? new(code, message) { MoveCause = fact.Said(MoveCause) }
         : null;
+
+    public static bool WasOneSided(Fact fact) => fact.Said(OneSided) is not null;
 
     /// <summary>The data of its event.</summary>
     /// <param name="reading">What the teller's steady clock shows now.</param>
@@ -32,6 +38,8 @@ public sealed record StatusFact(SignalKey Key, SignalValue Former, SignalValue V
         var data = FactEvent.Particulars([fact], reading).ToDictionary(StringComparer.Ordinal);
         if (IsWatched)
             data[FactEvent.Watched] = "true";
+        if (IsOneSided)
+            data[OneSided] = "true";
         if (Detail is not null)
             data[FactEvent.Detail] = Detail;
         if (Cause is not null)

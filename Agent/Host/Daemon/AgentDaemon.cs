@@ -67,7 +67,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
         // The ways in: the control socket, other members, monitoring and the portal.
         View = new(status, _peers.NewClient(), _handovers);
-        _outages = new(_state, View);
+        _outages = new(_state, View, _health.RepeatTests);
         _health.WhileTestFails(_outages.Wake);
         var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, View, host);
         _rollouts = new(host.State, () => Memory.Revision!, host.Time, log) { Events = Events };

@@ -101,10 +101,13 @@ internal sealed class HealthPart : IReportSource, IDisposable
     /// <inheritdoc cref="VipVerifier.TestFails"/>
     public void WhileTestFails(Action call) => _verifier?.TestFails = call;
 
+    /// <inheritdoc cref="VipVerifier.Repeat"/>
+    public void RepeatTests(string group) => _verifier?.Repeat(group);
+
     /// <summary>An operator's cleanup.</summary>
     public void Forget(string group)
     {
-        _verifier?.Repeat(group);
+        RepeatTests(group);
         _ports?.Forget(group);
     }
 

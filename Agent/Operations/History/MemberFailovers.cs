@@ -10,7 +10,7 @@ internal static class MemberFailovers
 {
     private const int Most = 20;
 
-    /// <summary>The latest ones, newest first. Nodes have no list of incidents, so it also has the outages in which nothing started.</summary>
+    /// <summary>The latest ones, newest first. Nodes have no list of incidents, so it includes the outages without a start.</summary>
     /// <param name="events">Facts, and the events that name the causes. Each node's are complete from its oldest event on.</param>
     public static List<FailoverStory> Of(IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
     {
@@ -25,7 +25,8 @@ internal static class MemberFailovers
 
     /// <summary>All of them, each with the fact that its group has started, if it has.</summary>
     public static IEnumerable<(FailoverStory Story, Fact? Arrival, bool WasHeld)> WithArrivals(
-        IReadOnlyList<ClusterEvent> events, ClusterTopology topology) => WithArrivals(new(new(events, topology), events), events, topology);
+        IReadOnlyList<ClusterEvent> events, ClusterTopology topology) =>
+        WithArrivals(new(new(events, topology), events), events, topology);
 
     /// <param name="answers">By node.</param>
     public static List<ClusterEvent> EventsOf(string cluster, Dictionary<string, IReadOnlyList<NodeEvent>> answers) =>

@@ -29,7 +29,7 @@ internal sealed class ReportedFacts
     /// <summary>For observers: until when a report showed the value that was told, while it shows another or none.</summary>
     private readonly Dictionary<SignalKey, DateTimeOffset> _agreedUntil = [];
 
-    /// <summary>For observers: when the last change was found. The next bracket must not begin before it, or a short stay is lost.</summary>
+    /// <summary>For observers: when the last change was found. A bracket that began before it would hide a short stay.</summary>
     private readonly Dictionary<SignalKey, DateTimeOffset> _changedAt = [];
 
     private Dictionary<SignalKey, Difference> _differences = [];

@@ -24,6 +24,10 @@ internal sealed class Causes(Group group, Move move, Departure departure, Cluste
         if (ShutDown() is { } stop)
             return new(Trouble.Shutdown, stop);
 
+        // A peer takes an owner without a carrier for dead, but the group has waited for that owner's link.
+        if (move.To == move.From && departure.Reboot is null && Sign(OrderCause.ResourceFailed) is { } failure)
+            return failure;
+
         // A dying node can still report a failure, such as the loss of a link. The move then waited for its death, not for that.
         if (_ordered.Contains(OrderCause.NodeLost, StringComparer.Ordinal))
             return Dated(OrderCause.NodeLost);

@@ -54,7 +54,8 @@ internal sealed record NetworkPause(ClusterEvent Report)
     public bool IsOnlyOwnersLink(Scene scene)
     {
         var failures = scene.History.Where(e => e.Kind is EventKind.ConditionFailed or EventKind.GroupFailed).Where(Includes);
-        return scene is { Topology.Nodes.Count: 2, Trouble.Cause: OrderCause.ResourceFailed } && failures.All(e => e.Node == scene.Move.From);
+        var failedNodes = failures.Select(e => e.Node).Distinct(StringComparer.Ordinal).ToList();
+        return scene.Topology.Nodes.Count == 2 && failedNodes is [var only] && only == scene.Move.From;
     }
 
     /// <summary>The group has moved or restarted.</summary>

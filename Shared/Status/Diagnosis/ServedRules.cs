@@ -91,7 +91,7 @@ internal static class ServedRules
             Since = isDown ? alike.Min(one => one.Since) : null,
             Data = [("address", first.Address), ("group", first.Group), ("service", first.Service), ("observers", Names(observers)),
                 ("reason", Reason(fault, isDown)), ("servers", first.StalledServers.Count > 0 ? Some(first.StalledServers) : null)],
-            Suspects = [.. known.Where(cause => isDown ? Explains(cause, first, owners, view) : IsOn(cause, observers))
+            Suspects = [.. known.Where(cause => isDown ? Explains(cause, first, owners, view) : Hinders(cause, observers, fault))
                 .Select(c => c.Key)],
         };
     }
@@ -138,6 +138,10 @@ internal static class ServedRules
         SubjectKind.Node => IsOn(cause, owners),
         _ => false,
     };
+
+    /// <summary>A heartbeat path that is down for an observer is most likely the network over which it tests.</summary>
+    private static bool Hinders(Finding cause, List<string> observers, ServedFault fault) => IsOn(cause, observers)
+        || (fault == ServedFault.Other && cause.Code == ProblemCode.PathDown && cause.Nodes.Any(observers.Contains));
 
     private static bool IsOn(Finding cause, List<string> nodes) =>
         cause is { Kind: SubjectKind.Node, Severity: > Info } && nodes.Contains(cause.Subject);

@@ -35,6 +35,16 @@ public sealed class TrafficWatchTests
         Assert.Null(owner.Wait(10));
     }
 
+    [Fact]
+    public void The_time_in_which_the_machine_stood_still_is_no_usual_pause()
+    {
+        using var owner = new Owner();
+        owner.Read(Client(1));
+        owner.StandStill(19);
+        Assert.NotNull(owner.Read(Client(2)));
+        Assert.Null(owner.Wait(3));
+    }
+
     [Theory]
     [InlineData(6, 0, false)]
     [InlineData(8, 100, false)]
@@ -194,6 +204,8 @@ public sealed class TrafficWatchTests
             Watch.Read([_vip], _now += TimeSpan.FromSeconds(1));
             return Watch.Traffic.SingleOrDefault(one => one.RealServer is null);
         }
+
+        public void StandStill(int seconds) => _now += TimeSpan.FromSeconds(seconds);
 
         public TrafficReport? Wait(int seconds) => Enumerable.Range(0, seconds).Select(_ => Read()).ToList()[^1];
 

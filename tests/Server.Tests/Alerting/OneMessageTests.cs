@@ -40,6 +40,20 @@ public sealed class OneMessageTests
     }
 
     [Fact]
+    public void A_path_that_is_down_and_the_test_that_fails_over_it_are_one_message()
+    {
+        var answer = Healthy.Nodes.Single(node => node.Name == "lb2").Report!.Observations!;
+        var mute = Healthy.With("web1", report => report with { Observations = answer }).With("lb2", report => report with
+        {
+            Peers = [new() { Node = "lb1", Up = true, Paths = [new() { Path = "lan", State = PathState.Down }] }],
+        });
+        var failing = mute.With("lb2", report => report with { Observations = [answer[0] with { State = ObservationState.Failed }] });
+
+        var batch = Assert.Single(FirstSent(second => second < 2 ? mute : failing)).Batch;
+        Assert.Equal([ProblemCode.PathDown, ProblemCode.PartlyServed], batch.Alerts.Select(alert => alert.Kind));
+    }
+
+    [Fact]
     public void A_move_waits_for_the_message_about_a_member_that_has_just_ceased_to_report()
     {
         var away = Healthy.WithNode("lb2", node => node with { Connected = false, ReportedAt = Pictures.Now.AddMinutes(-1) });

@@ -131,16 +131,19 @@ public sealed class PauseTests
     }
 
     [Theory]
-    [InlineData("the cables of host1 are pulled\nafter 25 s\nthe cables of host1 are back, and forward after 1 s",
-        OrderCause.ResourceFailed)]
-    [InlineData("the switch reboots\nafter 25 s\nthe switch forwards for host1, host2", null)]
-    public void The_lost_carrier_of_only_one_node_of_a_pair_is_its_own_fault(string fault, string? listed)
+    [InlineData(false, OrderCause.ResourceFailed)]
+    [InlineData(true, null)]
+    public void The_lost_carrier_of_only_one_node_of_a_pair_is_its_own_fault(bool hasPeerLostItToo, string? listed)
     {
-        const string alone = "A pair.\n2 nodes\nquorum as two nodes\ngroup web of 192.0.2.1\nstart\nstandby host2\nafter 30 s\n";
-        var history = WatchedHistory.Of($"{alone}{fault}\nafter 20 s");
+        var history = WatchedHistory.Of("A pair.\n2 nodes\nquorum as two nodes\ngroup web of 192.0.2.1\nstart\nstandby host2\nafter 30 s\n"
+            + "the cables of host1 are pulled\nafter 25 s\nthe cables of host1 are back, and forward after 1 s\nafter 20 s");
+        var failure = history.Events.Single(e => e.Kind == EventKind.GroupFailed);
+        var end = history.Events[^1].At;
+        if (hasPeerLostItToo) // the agent's host code says this event, and the simulator has only its core
+            history.Events.Add(failure with { Id = 10_000, Node = "host2", Kind = EventKind.ConditionFailed });
 
         Assert.Contains(history.Events, e => e.Kind == EventKind.NetworkPaused);
-        var stories = history.AsHeld(history.Topology).Failovers(most: 20, history.Events[^1].At);
+        var stories = history.AsHeld(history.Topology).Failovers(most: 20, end);
         Assert.Equal(listed, stories.SingleOrDefault(story => story.Cause != OrderCause.FirstStart)?.Cause);
     }
 

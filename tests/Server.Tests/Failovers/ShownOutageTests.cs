@@ -50,15 +50,32 @@ public sealed class ShownOutageTests
         Assert.Equal(("lb1", "lb1", OrderCause.Condition, 40_000), (story.From, story.To, story.Cause, story.DowntimeHighMs));
     }
 
+    [Theory]
+    [InlineData("lb1", 1)]
+    [InlineData("lb2", 0)]
+    public void What_one_half_of_a_pair_has_seen_counts_only_if_the_port_of_the_owner_was_silent(string silent, int listed)
+    {
+        var port = new SignalKey(Signal.Works, silent, Subjects.Group("vip"), SignalKey.SwitchPort);
+        ClusterEvent[] events =
+        [
+            Told("lb2", Served, SignalValue.Bad, 95, 110, isOneSided: true), Shown[1],
+            Told(silent, port, SignalValue.Doubtful, 100, 102), Told(silent, port, SignalValue.Good, 130, 131, SignalValue.Doubtful),
+        ];
+
+        Assert.Equal(listed, List(events).Count);
+    }
+
     private static List<FailoverStory> List(ClusterEvent[] events) => MemberFailovers.Of([.. Started, .. events], Samples.Topology("web"));
 
-    private static ClusterEvent Told(string teller, SignalKey key, SignalValue value, int? from, int to)
+    private static ClusterEvent Told(
+        string teller, SignalKey key, SignalValue value, int? from, int to, SignalValue fault = SignalValue.Bad, bool isOneSided = false)
     {
-        var former = value == SignalValue.Good ? SignalValue.Bad : SignalValue.Good;
+        var former = value == SignalValue.Good ? fault : SignalValue.Good;
         var at = DateTimeOffset.UnixEpoch.AddSeconds(to);
         var fact = new StatusFact(key, former, value, from is { } second ? DateTimeOffset.UnixEpoch.AddSeconds(second) : null, at)
         {
             Cause = key == Served && value == SignalValue.Bad ? new(ProblemCode.NotServed, "No answer.") : null,
+            IsOneSided = isOneSided,
         };
         var us = to * 1_000_000L;
         return new(us, "web", teller, us, at, EventKind.SignalChanged, EventSeverity.Debug, fact.Particulars(Clock.At(us), at));

@@ -7,10 +7,11 @@ using ClusterPortal.Shared.Status;
 namespace ClusterPortal.Agent.Host.Daemon.Monitoring;
 
 /// <summary>
-/// Without a portal, records the outages that the status shows, as a portal would. It looks only while a test of this node fails, and
+/// Follows the outages that the status shows, while a test of this node fails. Without a portal, it records them as a portal would. It
 /// tells an outage when that is over, so that no crash leaves one open.
 /// </summary>
-internal sealed class OutageWitness(StatePart state, MonitoredView cluster) : IDisposable
+/// <param name="repeatTests">Gets a group whose clients are back. Its tests have backed off, and would fail for up to 30 s more.</param>
+internal sealed class OutageWitness(StatePart state, MonitoredView cluster, Action<string> repeatTests) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -31,7 +32,7 @@ internal sealed class OutageWitness(StatePart state, MonitoredView cluster) : ID
     {
         lock (_lock)
         {
-            if (_isBusy || !state.Memory.IsStandalone)
+            if (_isBusy || state.Board.Latest is null)
                 return;
             _isBusy = true;
             _worker ??= new("outages");
@@ -62,7 +63,13 @@ internal sealed class OutageWitness(StatePart state, MonitoredView cluster) : ID
         var now = state.Host.Time.GetUtcNow();
         var reading = state.Signals.ReadingAt(LeaseClock.Now);
         foreach (var fact in _outages.Look(view, [.. witnessed], begun, now))
-            Take(fact, fact.Particulars(reading, now));
+        {
+            var group = view.Clients.FirstOrDefault(one => Subjects.Of(one.Subject) == fact.Key.Subject)?.Seen.Group ?? "";
+            Take(fact, (fact with { IsOneSided = view.OwnerOf(group) is null }).Particulars(reading, now));
+            if (fact.Value == SignalValue.Good)
+                repeatTests(group);
+        }
+
         return !_outages.IsIdle;
     }
 
@@ -76,6 +83,8 @@ internal sealed class OutageWitness(StatePart state, MonitoredView cluster) : ID
             return;
         }
 
+        if (!state.Memory.IsStandalone)
+            return;
         foreach (var one in earlier.Append(data))
         {
             foreach (var (name, value) in state.Signals.Stamp(LeaseClock.Now))

@@ -24,9 +24,9 @@ internal sealed class PortTraffic(bool isTls)
     private static readonly TimeSpan LongestServerLull = TimeSpan.FromSeconds(20);
 
     private readonly Dictionary<IPEndPoint, YoungConnection> _young = [];
-    private readonly Recurrence _completed = new(), _delivered = new();
     private readonly HandshakeRun _balanced = new(LongestLull);
     private readonly Dictionary<IPEndPoint, HandshakeRun> _servers = [];
+    private Recurrence _completed = new(), _delivered = new();
     private Instant _stalledAt = Instant.Past;
     private Instant _stalledSocketAt = Instant.Past;
 
@@ -55,6 +55,12 @@ internal sealed class PortTraffic(bool isTls)
         _completed.Note(known.At, isRouted);
         if (one.Delivered > _largestError)
             _delivered.Note(known.At, isRouted);
+    }
+
+    public void ForgetCompletions()
+    {
+        _completed = new();
+        _delivered = new();
     }
 
     /// <summary>The port's own report, and one for each real server whose clients stall.</summary>

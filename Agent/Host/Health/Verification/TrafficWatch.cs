@@ -17,11 +17,15 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
     /// <summary>Fewer overload no service, and could all stay silent while it hangs.</summary>
     private const int LeastIdleClients = 8;
 
+    /// <summary>After the machine has stood still for so long, that pause would be taken for the usual one of sparse traffic.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(4);
+
     private readonly Dictionary<(IPAddress Vip, int Port), PortTraffic> _ports = [];
     private readonly ClientRoutes _routes = new();
     private HashSet<IPAddress> _members = [];
     private HashSet<int> _named = [], _encrypted = [], _masqueraded = [];
     private bool _mayHold, _balances;
+    private Instant _readAt = Instant.Past;
 
     /// <value>Readable from any thread.</value>
     public IReadOnlyList<TrafficReport> Traffic { get; private set; } = [];
@@ -62,6 +66,13 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
         _routes.Update(_mayHold ? kernel.Routes() : null, addresses, now);
         foreach (var gone in _ports.Keys.Where(key => !held.ContainsKey(key.Vip)))
             _ports.Remove(gone);
+        if (now > _readAt + LongestPause)
+        {
+            foreach (var port in _ports.Values)
+                port.ForgetCompletions();
+        }
+
+        _readAt = now;
         var own = OwnAddresses();
         var clients = kernel.Connections(addresses, _balances)
             .Where(one => !_members.Contains(one.Client.Address) && !own.Contains(one.Client.Address)).ToList();

@@ -70,7 +70,7 @@ internal sealed partial class VipVerifier : IDisposable
         ? report with { Observations = _reports, Traffic = Clients?.Traffic is [_, ..] seen ? seen : null, Routes = Clients?.Routes }
         : report with { Observations = [] };
 
-    /// <summary>An operator may have repaired the group, so its tests run again at once.</summary>
+    /// <summary>The group may have been repaired, so its tests run again at once.</summary>
     public void Repeat(string group) => _worker.Post(() =>
     {
         foreach (var vip in _tests.Vips.Where(vip => vip.Group == group))

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Inspection.CutOver;
 
-/// <summary>Notices that an observer's machine did not run. It has no heartbeat loop to be late, so a thread only sleeps for that.</summary>
+/// <summary>Notices that an observer's machine did not run. It has no heartbeat loop, so a thread sleeps only for that.</summary>
 internal sealed class ObserverStandstills : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

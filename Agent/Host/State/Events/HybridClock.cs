@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Linux.Time;
+
 namespace ClusterPortal.Agent.Host.State.Events;
 
 /// <summary>
@@ -10,17 +12,18 @@ public sealed class HybridClock(TimeProvider time)
     /// <summary>A reading further ahead than this is a broken clock elsewhere, and is not followed: microseconds.</summary>
     private const long FurthestAhead = 60_000_000;
 
+    private const long NeverHeard = long.MinValue / 2;
+
     private long _last;
 
-    /// <summary>The last reading heard, if it showed this clock to be far ahead. Its node may be gone when NTP steps the wall clock.</summary>
-    private long _heardBehind = long.MaxValue;
+    /// <summary>What the node that was heard last showed when this machine booted. It may be gone when NTP steps the wall clock.</summary>
+    private long _otherAtBoot = NeverHeard;
 
     /// <summary>A reading above every earlier one.</summary>
     public long Next()
     {
         var wall = Wall();
-        if (wall > Volatile.Read(ref _heardBehind) - FurthestAhead)
-            LeaveFuture(wall);
+        LeaveFuture(wall);
         while (true)
         {
             var last = Volatile.Read(ref _last);
@@ -39,9 +42,8 @@ public sealed class HybridClock(TimeProvider time)
         var wall = Wall();
         if (reading > wall + FurthestAhead)
             return;
-        if (reading > wall - FurthestAhead)
-            LeaveFuture(wall);
-        Volatile.Write(ref _heardBehind, Current > reading + (2 * FurthestAhead) ? reading : long.MaxValue);
+        Volatile.Write(ref _otherAtBoot, Math.Max(reading, 0) - SinceBoot());
+        LeaveFuture(wall);
         long last;
         while (reading > (last = Volatile.Read(ref _last)))
         {
@@ -54,9 +56,14 @@ public sealed class HybridClock(TimeProvider time)
     private void LeaveFuture(long wall)
     {
         var last = Volatile.Read(ref _last);
-        if (last > wall + (2 * FurthestAhead))
+        if (last <= wall + (2 * FurthestAhead))
+            return;
+        var other = Volatile.Read(ref _otherAtBoot) + SinceBoot();
+        if (Math.Abs(other - wall) < FurthestAhead)
             Interlocked.CompareExchange(ref _last, wall, last);
     }
+
+    private static long SinceBoot() => BootClock.Ticks / TimeSpan.TicksPerMicrosecond;
 
     private long Wall() => (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
 }
