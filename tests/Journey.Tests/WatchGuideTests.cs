@@ -72,7 +72,7 @@ public sealed class WatchGuideTests(ITestOutputHelper output) : IDisposable
     private async Task FailOverAsync(Visit visit)
     {
         Run("lb1", "systemctl stop keepalived");
-        await SaysAsync(visit, "192.0.2.100 is on lb2");
+        await HeadlineSaysAsync(visit, "192.0.2.100 moved from lb1 to lb2");
         await SaysAsync(visit, "lb1 cannot take over");
         await visit.SeesAsync("main .figures", "lb1 to lb2");
         Assert.Matches(@"lb1 +lb2 +watched", Run("portal", "clusterportal get failovers"));
