@@ -32,7 +32,7 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
     public IEnumerable<(Group Group, RecordedOutage Outage)> OutagesWithoutStart =>
         from declared in record.Topology.Groups
         let ofServices = IpvsCompiler.ServicesOf(record.Topology, declared).SelectMany(service => record.Of(declared, service))
-        from outage in record.Of(declared).Concat(ofServices).Where(one => ShownCause(one) is not null).DistinctBy(one => one.FirstOrder)
+        from outage in record.Of(declared).Concat(ofServices).Where(one => one.ShownCause is not null).DistinctBy(one => one.FirstOrder)
         where !outage.Lasts && RecordedFailover.Of(declared, outage).Count == 0
         select (declared, outage);
 
@@ -45,7 +45,7 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
     /// <summary>One of <see cref="OutagesWithoutStart"/>. It has no nodes, and its cause is the code of the status's problem.</summary>
     public static FailoverStory Tell(Group group, RecordedOutage outage)
     {
-        var cause = ShownCause(outage)!;
+        var cause = outage.ShownCause!;
         return outage.Downtime.AddTo(new FailoverStory
         {
             Id = outage.FirstOrder,
@@ -92,9 +92,6 @@ public sealed class FailoverList(OutageRecord record, IReadOnlyList<ClusterEvent
     public bool IsOrderedForItsFault(RecordedFailover failover) => OrderedCause(failover) == CauseByFacts(failover);
 
     private static List<string> VipsOf(Group group) => [.. group.Resources.OfType<IpResource>().Select(vip => vip.Address)];
-
-    private static OutageCause? ShownCause(RecordedOutage outage) =>
-        outage.Facts.Select(StatusFact.CauseOf).LastOrDefault(cause => cause is not null);
 
     private static string CauseByFacts(RecordedFailover failover)
     {

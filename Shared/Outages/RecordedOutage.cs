@@ -18,6 +18,9 @@ public sealed record RecordedOutage(DateTimeOffset From, DowntimeRange Downtime)
 
     public IReadOnlyList<ProbedGap> Probed { get; init; } = [];
 
+    /// <value>The last cause that the status has given; null: the status has not shown it.</value>
+    public OutageCause? ShownCause => Facts.Select(StatusFact.CauseOf).LastOrDefault(cause => cause is not null);
+
     public bool Lasts => DownSince is not null;
 
     public IEnumerable<ClusterEvent> Events =>

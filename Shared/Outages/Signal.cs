@@ -12,7 +12,7 @@ public enum Signal
     /// <summary>An observer's test succeeds.</summary>
     Answers,
 
-    /// <summary>The portal's status shows no outage. It adds what no single node knows, such as that the test fails for all.</summary>
+    /// <summary>The cluster's status shows no outage. It adds what no single node knows, such as that the test fails for all.</summary>
     Served,
 }
 

@@ -18,7 +18,7 @@ public sealed record StatusFact(SignalKey Key, SignalValue Former, SignalValue V
     /// <value>An observer has seen it of the previous software.</value>
     public bool IsWatched { get; init; }
 
-    /// <value>A node tells it that does not hear the group's owner, so the fault may be that node's own.</value>
+    /// <value>The node that tells it does not hear the group's owner, so the fault may be its own.</value>
     public bool IsOneSided { get; init; }
 
     public bool MovesWatchedVip => IsWatched && Key.Signal == Signal.Holds && Former != Value;

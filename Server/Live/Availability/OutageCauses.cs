@@ -27,7 +27,7 @@ internal static class OutageCauses
 
     private static OutageCause AsSeenFromOutside(RecordedOutage outage, Arrival? move, string group, IReadOnlyList<ClusterEvent> history)
     {
-        var shown = outage.Facts.Select(StatusFact.CauseOf).LastOrDefault(cause => cause is not null);
+        var shown = outage.ShownCause;
         var fault = outage.Facts.FirstOrDefault(fact => fact.Key.Signal == Signal.Works && fact.Said(FactEvent.Detail) is not null);
         if (move is null && IsPartOfWatchedMove(outage))
             return OfHolders(outage, group);

@@ -63,7 +63,7 @@ internal sealed partial class PredecessorWatch : IDisposable
 
     private ClusterTopology Topology => _state.Topology()!;
 
-    /// <value>A director sends a real server packets for the VIP on purpose.</value>
+    /// <value>False on a real server, which gets packets for the VIP from its director, and on an imitated kernel.</value>
     private bool MayLoseClients => _state.Host.ResetsClients && !ServerMachines.Of(Topology).All.Any(server => server.Name == _state.Node);
 
     /// <param name="report">With its <see cref="NodeReport.CutOver"/>.</param>
