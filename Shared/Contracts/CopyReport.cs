@@ -23,4 +23,7 @@ public sealed record CopyReport(string Resource, bool Primary, int? Score = null
     /// administrator's own setting holds, or not all agents are upgraded.
     /// </value>
     public bool? CommitAlone { get; init; }
+
+    /// <value>A primary's own words for refusing the agent's change of synchronous_standby_names. Null: it refuses none.</value>
+    public string? SettingRefusal { get; init; }
 }

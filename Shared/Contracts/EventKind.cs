@@ -242,6 +242,13 @@ public static class EventKind
     /// <manual section="groups" fields="group, resource"/>
     public const string LeftOverStopped = "left-over-stopped";
 
+    /// <summary>
+    /// A former primary <see href="guides/postgresql.md#get-back-to-two-copies">rejoins by itself</see>. The WAL that it drops is in
+    /// that folder.
+    /// </summary>
+    /// <manual section="groups" fields="resource, folder"/>
+    public const string CopyRewinding = "copy-rewinding";
+
     /// <summary>The <see href="guides/drbd.md">replica record</see> excludes these nodes' copies from promotion.</summary>
     /// <manual section="groups" fields="group, resource, nodes"/>
     public const string ReplicaStale = "replica-stale";

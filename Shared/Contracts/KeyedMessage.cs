@@ -25,6 +25,9 @@ public sealed record KeyedMessage
     /// <value>Set for an argument that is plain text, such as a name or a program's output.</value>
     public string? Text { get; init; }
 
+    /// <summary>Whether this message or a nested one has that key.</summary>
+    internal bool Contains(string key) => Key == key || (Args ?? []).Any(argument => argument.Contains(key));
+
     /// <summary>This message, or <see cref="Verbatim"/> if it exceeds a limit or PostgreSQL could not store it.</summary>
     public KeyedMessage Bounded()
     {

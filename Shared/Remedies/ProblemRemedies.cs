@@ -58,6 +58,9 @@ public static class ProblemRemedies
     public static Sentence CheckReturnPath(string node) =>
         $"Check the routes, gateway, MTU and packet loss between {node} or its real servers and the clients. A SYN flood looks the same.";
 
+    public static Sentence CheckHungService(string node) =>
+        $"Check on {node} whether the service hangs, or waits for a disk or another server. Restart it, or move the group.";
+
     public static Sentence CheckForwarding(string node) =>
         $"Run \"self-test\" on {node}. Check that the real servers have a route to the clients, and that no firewall or router drops their "
         + $"packets. With gate or ipip, remove \"conntrack\". A SYN flood looks the same.";
@@ -167,6 +170,9 @@ public static class ProblemRemedies
 
     public static Sentence AllowLoneCommits(string field) =>
         $"Let the primary commit alone with \"clusterportal edit --set {field}=true\", or set it to false to keep waiting.";
+
+    internal static Sentence EndRefusal(string words) =>
+        $"The primary refuses the agent's ALTER SYSTEM with \"{words}\". Correct that, and it waits for a standby by itself.";
 
     internal static Sentence AllowAlterSystem(string field) =>
         $"PostgreSQL's log says why. Correct that, or keep asynchronous replication with \"clusterportal edit --set {field}=false\".";

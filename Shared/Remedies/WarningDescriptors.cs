@@ -175,6 +175,9 @@ public static class WarningDescriptors
                 $"If the original disk still exists, put it back. Otherwise run \"clusterportal-agent drbd-accept-copy {clone}\" on the "
                 + $"node with the best copy; the writes that it lacks are lost.",
             NodeWarning.CopyNeedsRebuild => Rebuild(disk),
+            NodeWarning.NoCurrentCopy when KeyedText.Of(warning)?.Contains("database.unconfirmed") == true =>
+                $"Start a standby. Or run \"clusterportal accept-copy {disk}\" on the last primary, which loses nothing unless its disk "
+                + $"has been restored or rolled back.",
             NodeWarning.NoCurrentCopy => Choose(disk),
             _ => usual.Remedy,
         };

@@ -50,6 +50,9 @@ internal sealed class CommitPolicy(string node)
         CatchingUp,
     }
 
+    /// <value>A standby streams, but none confirms the log.</value>
+    public bool HasMuteStandby => _standbys.Applied is not null && _standbys.SilentSince != Instant.Never;
+
     /// <param name="patience">How long commits wait for a standby. Null: for ever, and the administrator owns the setting.</param>
     /// <param name="mayNeedSuccessor">Without its VIP or its disk, a standby may have to take over. A mark would forbid that.</param>
     public CommitDecision OfPrimary(CopyComparison copies, CopyReading own, TimeSpan? patience, bool mayNeedSuccessor, Instant now)

@@ -16,6 +16,9 @@ public enum ComparisonResult
     /// <summary>The nodes may have acknowledged writes that all running copies lack.</summary>
     Missing,
 
+    /// <summary>Only the last primary has answered. It has every write unless its disk was restored, which the nodes could show.</summary>
+    Unconfirmed,
+
     /// <summary>No primary is recorded, and the nodes hold different databases. Only an operator knows which one matters.</summary>
     Unrelated,
 
@@ -83,6 +86,9 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <inheritdoc cref="AttributeStatus.UnseenCopies"/>
     internal IReadOnlyList<string> Unseen { get; init; } = [];
 
+    /// <inheritdoc cref="AttributeStatus.Era"/>
+    internal ulong Era { get; init; }
+
     internal string Clone => clone;
 
     internal IReadOnlyList<string> Nodes => nodes;
@@ -121,13 +127,15 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
         if (promotedByHand.Count > 0)
             return new(ComparisonResult.Missing, promotedByHand);
 
-        var latest = Latest(record, answered);
         if (record.IsAlone)
-            return CompareLonePrimary(record.Node, latest, answered);
+            return CompareLonePrimary(record, answered);
 
+        var latest = Latest(record, answered);
         var unheard = UnheardStandbys(record, answered);
         if (HaveEveryWrite(latest, record, answered, unheard))
             return new(ComparisonResult.Current, latest);
+        if (latest.Contains(record.Node) && !record.IsInMemory)
+            return new(ComparisonResult.Unconfirmed, unheard);
         return new(ComparisonResult.Missing, [.. unheard.Prepend(record.Node).Except(answered, StringComparer.Ordinal)]);
     }
 
@@ -149,6 +157,10 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
         return null;
     }
 
+    /// <summary>Of a copy that has diverged: no standby has confirmed what it has beyond the primary that runs now.</summary>
+    public bool MayRewind(string node, CopyReading copy) => Record is { Stage: PrimaryStage.Promoted } record && record.Era == Era
+        && Primary == record.Node && MarkOf(node).Succeeded == copy.Position.History;
+
     /// <summary>The last primary went on without this copy: it committed alone, or while the copy was stopped.</summary>
     public bool IsKnownStale(string node) =>
         Record is { Stage: PrimaryStage.Promoted } record && record.Node != node && (record.IsAlone || MarkOf(node).IsCovered);
@@ -163,19 +175,19 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <summary>To be stored in this order, in the node's turn and before its promotion.</summary>
     public IEnumerable<AttributeValue> Promote(string node, CopyReading copy)
     {
-        var others = nodes.Where(other => other != node).Select(MarkOf).ToList();
+        var others = nodes.Where(other => other != node).Select(MarkOf).Select(WithSuccession).ToList();
         // PostgreSQL numbers a new timeline by those that it knows, so it repeats the number of one that this copy has never seen.
         if (Record is { IsInMemory: false } last && (last.Stage != PrimaryStage.Promoted || last.Floor.History != copy.Position.History))
         {
             others = others.ConvertAll(mark => (HasAnswered(mark.Node, Round) && RankOf(mark.Node) is not null)
-                || IsAbandoned(mark.Node, last.DepthOf(copy.Position.History, copy.Parent))
+                || EndsEarlier(mark, last.DepthOf(copy.Position.History, copy.Parent))
                 ? mark
                 : mark with { LastHistory = copy.Position.History });
         }
 
         var covered = others.Where(mark => IsStopped(mark.Node)).Select(mark => mark with { IsCovered = true });
         // A former lone primary keeps the mark, because it cannot tell whether its setting is in force yet.
-        var record = PrimaryRecord.Of(node, PrimaryStage.Promoting, copy, copy.Applied) with { IsAlone = IsAlone(node) };
+        var record = PrimaryRecord.Of(node, PrimaryStage.Promoting, copy, copy.Applied) with { IsAlone = IsAlone(node), Era = Era };
         var hasReplayedAll = copy.Applied == copy.Position.Offset;
         return [StartOf(node), .. Changed(others), record.ToValue(clone), .. Changed(covered.Where(_ => hasReplayedAll))];
     }
@@ -240,12 +252,28 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
         return unseen.Count > 0 ? new(ComparisonResult.Missing, unseen) : Unavailable;
     }
 
-    /// <summary>No other copy can show that it has the writes. If the primary is not the latest itself, its disk was restored.</summary>
-    private static Comparison CompareLonePrimary(string primary, List<string> latest, List<string> answered)
+    /// <summary>After accept-copy or recover, the next primary may lack acknowledged writes of any earlier one.</summary>
+    private CopyMark WithSuccession(CopyMark mark)
     {
-        if (latest.Contains(primary))
-            return new(ComparisonResult.Current, [primary]);
-        return new(ComparisonResult.Missing, answered.Contains(primary) ? [] : [primary]);
+        if (Record is not { } last || last.Era != Era)
+            return mark with { Succeeded = null };
+        var hasWaited = last is { Stage: PrimaryStage.Promoted, IsSynchronous: true, IsAlone: false, IsInMemory: false };
+        return hasWaited && last.Node == mark.Node ? mark with { Succeeded = last.Floor.History } : mark;
+    }
+
+    /// <summary>
+    /// No other copy can show that it has the writes. If the primary lacks what a standby has replayed, its disk was restored. A standby
+    /// may have received more: the beginning of a record, which the primary's recovery has dropped.
+    /// </summary>
+    private Comparison CompareLonePrimary(PrimaryRecord record, List<string> answered)
+    {
+        if (!answered.Contains(record.Node))
+            return new(ComparisonResult.Missing, [record.Node]);
+        var own = RankOf(record.Node);
+        var highest = answered.Max(node => node == record.Node ? own : RankOf(node, FactsOf(node)!.Applied));
+        return own == highest && own?.Offset >= record.Floor.Offset
+            ? new(ComparisonResult.Current, [record.Node])
+            : new(ComparisonResult.Missing, []);
     }
 
     /// <summary>The copies that have come furthest in the recorded history, provided that they have reached its floor.</summary>
@@ -317,10 +345,17 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
 
     private bool IsAbandoned(string node, int depth) => MarkOf(node).LastHistory is { } last && depth > Record!.DepthOf(last);
 
+    /// <summary>An accepted copy may precede the mark's history, and will then begin another one of that name.</summary>
+    private bool EndsEarlier(CopyMark mark, int depth) =>
+        IsAbandoned(mark.Node, depth) && (Record!.Stage != PrimaryStage.Accepted || Record.DepthOf(mark.LastHistory!) >= 0);
+
     /// <summary>Null: its history is not one of the record's.</summary>
-    private (bool WasPromoted, ulong Offset, int Depth)? RankOf(string node) =>
+    private (bool WasPromoted, ulong Offset, int Depth)? RankOf(string node) => RankOf(node, offset: null);
+
+    /// <param name="offset">In place of the copy's position.</param>
+    private (bool WasPromoted, ulong Offset, int Depth)? RankOf(string node, ulong? offset) =>
         FactsOf(node) is { } facts && Record!.DepthOf(facts.Position.History, facts.Parent) is >= 0 and var depth
         && !IsAbandoned(node, depth)
-            ? (depth > Record.Forks.Count, Math.Min(facts.Position.Offset, Record.EndOf(depth, node)), depth)
+            ? (depth > Record.Forks.Count, Math.Min(offset ?? facts.Position.Offset, Record.EndOf(depth, node)), depth)
             : null;
 }

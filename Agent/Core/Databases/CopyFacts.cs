@@ -51,6 +51,9 @@ public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, 
 
     public CopyDisk Disk { get; init; }
 
+    /// <value>How far a comparable copy has replayed, if that is less than its position, which may lie inside a record.</value>
+    public ulong? Applied { get; init; }
+
     /// <summary>Null: the node is absent, has not looked at its copy, or tells no facts.</summary>
     public static CopyFacts? In(AttributeTable table, string clone, string node) =>
         CopyState.In(table, clone, node).Facts?.Split(' ') is [var phase, var history, var offset, var parent, var round, .. var later]
@@ -59,10 +62,11 @@ public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, 
                 Database = later.FirstOrDefault(Unknown),
                 KnowsOfHolds = later is [_, Holds, ..],
                 Disk = (CopyDisk)CopyState.Number(later.ElementAtOrDefault(2) ?? ""),
+                Applied = later is [_, _, _, var applied, ..] ? CopyState.Number(applied) : null,
             }
             : null;
 
     public string ToText() => string.Create(CultureInfo.InvariantCulture,
         $"{(int)Phase} {Position.History ?? "-"} {Position.Offset} {Parent} {Round} {Database} {(KnowsOfHolds ? Holds : Unknown)}")
-        + (Disk == CopyDisk.Untested ? "" : string.Create(CultureInfo.InvariantCulture, $" {(int)Disk}"));
+        + (Disk == CopyDisk.Untested && Applied is null ? "" : FormattableString.Invariant($" {(int)Disk} {Applied}").TrimEnd());
 }

@@ -25,6 +25,10 @@ public static class CopyRatings
             ComparisonResult.Unchosen =>
                 rating with { Veto = $"there is data on {nodes}, and the first primary will overwrite all other copies" },
             ComparisonResult.Missing => rating with { Veto = Missing(clone, nodes) },
+            ComparisonResult.Unconfirmed => rating with
+            {
+                Veto = $"{node} was the last primary, but only {nodes} can show that its disk has not been restored to an older state",
+            },
             _ when !comparison.Nodes.Contains(node, StringComparer.Ordinal) =>
                 rating with { Veto = $"{clone} has later writes on {nodes}" },
             // Only a primary raises the score of a standby. An asynchronous one may have lost it for lagging.

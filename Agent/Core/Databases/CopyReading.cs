@@ -12,7 +12,7 @@ public readonly record struct LogPosition(string History, ulong Offset);
 /// <param name="MayConfirm">False: a synchronous primary never waits for this one.</param>
 public sealed record Follower(string? Node, ulong? Applied, bool MayConfirm = true)
 {
-    /// <value>What it has on its disk, and so confirms. Null: as for <see cref="Applied"/>.</value>
+    /// <value>What it confirms, which is usually what it has on its disk. Null: as for <see cref="Applied"/>.</value>
     public ulong? Flushed { get; init; } = Applied;
 }
 

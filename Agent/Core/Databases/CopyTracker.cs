@@ -74,7 +74,7 @@ public sealed class CopyTracker(string node)
         _vacantSince = isVacant ? Instant.Min(_vacantSince, now) : Instant.Never;
         IsLate = isVacant && now - _vacantSince >= RecoveryDeadline;
         Facts = holdsRole ? JudgePrimary(copies, reading, now) : JudgeStandby(copies, reading, isVacant, now);
-        var isUnwell = holdsRole ? reading?.ReadyStandbys < reading?.NeededStandbys : Facts.Phase == CopyPhase.Behind;
+        var isUnwell = holdsRole ? AwaitsStandby(reading) : Facts.Phase == CopyPhase.Behind;
         // The standby has no fault, but it cannot take over until its primary has ended the mark.
         if (Facts.Phase == CopyPhase.Replicating && copies.Record is { IsAlone: true })
             Facts = new(CopyPhase.Behind);
@@ -102,6 +102,9 @@ public sealed class CopyTracker(string node)
         Setting = decision.Change;
         return _keeper.Advance(copies, reading, decision, HasLostVip, now);
     }
+
+    private bool AwaitsStandby(CopyReading? own) =>
+        own is { NeededStandbys: > 0 } && (own.ReadyStandbys < own.NeededStandbys || _commits.HasMuteStandby);
 
     private CopyFacts JudgePrimary(CopyComparison copies, CopyReading? reading, Instant now)
     {
@@ -133,7 +136,11 @@ public sealed class CopyTracker(string node)
             return new(CopyPhase.NeedsRebuild);
         if (reading.IsPrimary)
             return new(CopyPhase.Recovering);
-        return new(CopyPhase.Comparable, reading.Position, reading.Parent, copies.Round) { Database = IdentifierOf(reading) };
+        return new(CopyPhase.Comparable, reading.Position, reading.Parent, copies.Round)
+        {
+            Database = IdentifierOf(reading),
+            Applied = copies.Record is { IsAlone: true } && reading.Applied < reading.Position.Offset ? reading.Applied : null,
+        };
     }
 
     private static string IdentifierOf(CopyReading reading) => reading switch

@@ -27,6 +27,12 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
     /// </summary>
     private const char AloneTrait = 'a';
 
+    /// <summary>The era follows this trait.</summary>
+    private const char EraTrait = 'r';
+
+    /// <value>The <see cref="AttributeStatus.Era"/> of its write. Null: an operator has chosen the copy, or 0.7.0 has written it.</value>
+    public ulong? Era { get; init; }
+
     public bool IsSynchronous { get; init; }
 
     /// <value>It may have acknowledged writes that no standby has, so no other copy is promoted.</value>
@@ -59,6 +65,7 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
             IsInMemory = traits.Contains('m', StringComparison.Ordinal),
             IsPersistent = traits.Contains('p', StringComparison.Ordinal),
             IsEmpty = traits.Contains('e', StringComparison.Ordinal),
+            Era = traits.Split(AloneTrait)[0].Split(EraTrait) is [_, var era] ? CopyState.Number(era) : null,
             OldestLog = CopyState.Number(oldest),
             End = CopyState.Number(end),
         };
@@ -102,6 +109,8 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
     internal AttributeValue ToValue(string clone)
     {
         var traits = (IsSynchronous ? "s" : "-") + (IsInMemory ? "m" : "-") + (IsPersistent ? "p" : "-") + (IsEmpty ? "e" : "-");
+        if (Era is { } era)
+            traits += FormattableString.Invariant($"{EraTrait}{era}");
         if (IsAlone)
             traits += FormattableString.Invariant($"{AloneTrait}{Floor.Offset}");
         var floor = IsAlone ? Floor with { Offset = ulong.MaxValue } : Floor;

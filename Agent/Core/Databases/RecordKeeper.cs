@@ -30,7 +30,8 @@ internal sealed class RecordKeeper(string node)
             floor = Math.Max(before.Floor.Offset, own.Applied);
         var marks = _stoppedAt.Where(stop => stop.Value <= floor).Select(stop => stop.Key with { IsCovered = true })
             .Concat(others[true].Where(mark => mark.IsCovered).Select(mark => mark with { IsCovered = false })).ToList();
-        var record = (PrimaryRecord.Of(node, PrimaryStage.Promoted, own, floor) with { IsAlone = commits.IsAlone }).ToValue(copies.Clone);
+        var promoted = PrimaryRecord.Of(node, PrimaryStage.Promoted, own, floor) with { IsAlone = commits.IsAlone, Era = copies.Era };
+        var record = promoted.ToValue(copies.Clone);
         var isUrgent = marks is not [] || last?.IsAlone != commits.IsAlone || commits.Change == SettingChange.Clear;
         if (last is not null && !isUrgent && (now < _nextFloor || record == last.ToValue(copies.Clone)))
             return [];

@@ -87,5 +87,11 @@ public sealed record AttributeStatus(
     /// <value>No node has an agent that lacks <see cref="AttributeEntry.KnowsCommitDefault"/>.</value>
     public bool AreAllUpgraded { get; init; }
 
+    /// <value>Each <c>recover</c> begins a new one. A table of an earlier era may lack writes that the lost nodes have stored.</value>
+    public ulong Era { get; init; }
+
+    /// <value>This node is neither in standby nor in maintenance.</value>
+    public bool IsInService { get; init; }
+
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }

@@ -35,6 +35,12 @@ public sealed class AttributeSession(string node, IRoutineClock clock, Action<No
     /// <inheritdoc cref="AttributeStatus.AreAllUpgraded"/>
     internal bool AreAllUpgraded => _status.AreAllUpgraded;
 
+    /// <inheritdoc cref="AttributeStatus.Era"/>
+    internal ulong Era => _status.Era;
+
+    /// <inheritdoc cref="AttributeStatus.IsInService"/>
+    internal bool IsInService => _status.IsInService;
+
     internal IRoutineClock Clock => clock;
 
     internal RoleTrouble TroubleOf(string clone) => _status.Troubles.GetValueOrDefault(clone);

@@ -29,6 +29,9 @@ internal sealed class CommitMode(ICopyHost host, AttributeSession session)
         }
     }
 
+    /// <value>The server's words for refusing the last change of the setting. Null: it has accepted, or has said nothing.</value>
+    public string? Refusal { get; private set; }
+
     private AttributeKey Key => CopyAttributes.CommitAloneKey(host.Clone.Name);
 
     private bool IsAdopted => session.Table.Find(Key) is not null;
@@ -49,9 +52,24 @@ internal sealed class CommitMode(ICopyHost host, AttributeSession session)
         var isAsynchronous = own is { IsPrimary: true, IsSynchronous: false } && copies.Nodes.Count > 1;
         if (!isAsynchronous || !session.AreAllUpgraded || session.Clock.Now < _retryAt)
             return;
-        if (await disk.SetSynchronousStandbys([]))
+        if (await SetStandbys(disk, nodes: []))
             await session.Store([new(Key, "1")]);
         else
             _retryAt = session.Clock.Now + RetryInterval;
+    }
+
+    /// <returns>False: the change may or may not take effect.</returns>
+    public async Routine<bool> SetStandbys(IDiskDatabase disk, IReadOnlyList<string> nodes)
+    {
+        var words = await disk.SetSynchronousStandbys(nodes);
+        Refusal = words is "" ? null : words;
+        return words is null;
+    }
+
+    /// <summary>The setting is as it should be.</summary>
+    public void ForgetRefusal()
+    {
+        if (Patience is not null)
+            Refusal = null;
     }
 }

@@ -11,14 +11,21 @@ internal sealed class CopyHold(string node)
     /// <summary>The floor that this copy has last recorded as primary. Null: it has confirmed nothing, or has a successor.</summary>
     private LogPosition? _ownFloor;
 
-    /// <summary>Its successor has begun below that floor, as after recover or accept-copy.</summary>
-    private bool _hasLostWrites;
+    private Sentence? _rewindFailure;
+
+    /// <value>Its successor has begun below its own floor, as after recover or accept-copy.</value>
+    public bool HasLostWrites { get; private set; }
 
     /// <value>Says whether the program that is rebuilding the copy still runs. Null: there is none.</value>
     public Func<bool>? Rebuilder { get; private set; }
 
     /// <value>Null: the copy may run.</value>
-    public Sentence? Reason => Rebuilder is not null ? $"it is being rebuilt" : _finding?.Reason;
+    public Sentence? Reason => (Rebuilder, _finding, _rewindFailure) switch
+    {
+        (not null, _, _) => $"it is being rebuilt",
+        (_, { } found, { } failure) => $"{found.Reason}, and cannot rejoin by itself: {failure}",
+        _ => _finding?.Reason,
+    };
 
     public bool NeedsRebuild => Rebuilder is not null || _finding is { IsDiskFull: false };
 
@@ -32,10 +39,17 @@ internal sealed class CopyHold(string node)
 
     public void Reserve(Func<bool> rebuilderRuns) => Rebuilder = rebuilderRuns;
 
+    public void EndFailedRewind(Sentence failure)
+    {
+        _rewindFailure = failure;
+        Rebuilder = null;
+    }
+
     public void Release()
     {
+        _rewindFailure = null;
         _finding = null;
-        _hasLostWrites = false;
+        HasLostWrites = false;
         Rebuilder = null;
     }
 
@@ -45,9 +59,9 @@ internal sealed class CopyHold(string node)
         if (record is not { Stage: PrimaryStage.Promoted })
             return;
         if (record.Node == node)
-            _hasLostWrites = false;
+            HasLostWrites = false;
         else if (_ownFloor is { } floor)
-            _hasLostWrites = !record.Forks.Any(fork => fork.History == floor.History && fork.Offset >= floor.Offset);
+            HasLostWrites = !record.Forks.Any(fork => fork.History == floor.History && fork.Offset >= floor.Offset);
         var began = record.Forks is [.., var last] ? last.Offset : 0;
         _ownFloor = record.Node == node && record.Floor.Offset > began ? record.Floor : null;
     }
@@ -71,9 +85,14 @@ internal sealed class CopyHold(string node)
         if (Rebuilder?.Invoke() == false)
             Rebuilder = null;
         if (reading is not null)
+        {
             _finding = Judge(files, copies, reading);
-        else if (_finding is { } found && files.Stamp is { } stamp)
+            _rewindFailure = null;
+        }
+        else if (Rebuilder is null && _finding is { } found && files.Stamp is { } stamp)
+        {
             Examine(files, copies, stamp == found.Stamp ? found.Reading : null);
+        }
     }
 
     private Finding? Judge(DataFiles files, CopyComparison copies, CopyReading? reading)
@@ -81,7 +100,7 @@ internal sealed class CopyHold(string node)
         if (reading is null)
             return null;
         var primary = copies.Record?.Node ?? copies.Clone;
-        var hasLostWrites = _hasLostWrites || files.Divergence == Divergence.LostWrites;
+        var hasLostWrites = HasLostWrites || files.Divergence == Divergence.LostWrites;
         var diverged = new Finding(DivergedFrom(primary, hasLostWrites), files.Stamp, reading);
         // A later timeline can have the number of this copy's own, and even begin at the same place. So the note is final.
         if (files.Divergence != Divergence.None && !copies.IsAccepted(node))

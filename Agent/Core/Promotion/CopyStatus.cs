@@ -39,6 +39,7 @@ public sealed class CopyStatus
         Asynchronous = WaitsForNoStandby && !IsAlone ? true : null,
         Alone = IsAlone ? true : null,
         CommitAlone = Watch.Commits.Default,
+        SettingRefusal = _copy.IsPrimary ? Watch.Commits.Refusal : null,
     };
 
     public IEnumerable<string> Warnings => new[] { Warning, StandstillWarning }.OfType<string>();
@@ -47,18 +48,21 @@ public sealed class CopyStatus
     public string? Warning => Watch switch
     {
         { Hold: { NeedsRebuild: true, Reason: { } reason } } => NodeWarning.Of(NodeWarning.CopyNeedsRebuild, $"{Name}: {reason}"),
-        { Stall.IsLasting: true } => NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {RoleControl.DiskHangs}"),
-        { Phase: CopyPhase.Primary, Reading.WriteObstacle: { } obstacle } =>
-            NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {obstacle}"),
+        { Stall.IsLasting: true } => CannotCommit(RoleControl.DiskHangs),
+        { Hangs: true } => CannotCommit($"the server does not answer"),
+        { Phase: CopyPhase.Primary, Reading.WriteObstacle: { } obstacle } => CannotCommit(obstacle),
         { Reading.WriteObstacle: { } obstacle } => NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: it cannot take over: {obstacle}"),
         { Phase: CopyPhase.Primary, FullFolder: { } folder } =>
             NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: {CopyHold.DiskIsFull(folder)}"),
-        { Phase: CopyPhase.Primary, Reading.WriteRefusal: { } refusal } when !AwaitsStandbys =>
-            NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {refusal}"),
+        { Phase: CopyPhase.Primary, Reading.WriteRefusal: { } refusal } when !AwaitsStandbys => CannotCommit(Sentence.Verbatim(refusal)),
         { IsUnwell: true, Phase: CopyPhase.Behind, FullFolder: { } folder } =>
             NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: {CopyHold.DiskIsFull(folder)}"),
         { IsUnwell: true, Phase: CopyPhase.Behind, ReplayStandsStill: true } =>
             NodeWarning.Of(NodeWarning.CopyBehind, $"{Name}: its replay is paused, or waits for a query"),
+        { IsUnwell: true, Phase: CopyPhase.Primary, Commits.Refusal: { } refusal } =>
+            CannotCommit($"it waits for a standby, and refuses to commit alone: {refusal}"),
+        { IsUnwell: true, Phase: CopyPhase.Primary, Reading: { } primary } when primary.ReadyStandbys >= primary.NeededStandbys =>
+            CannotCommit($"its standby is connected, but confirms nothing"),
         { IsUnwell: true, Phase: CopyPhase.Primary, Reading: { } primary } => NodeWarning.Of(NodeWarning.CannotCommit,
             $"{Name}: no write succeeds. Standbys that replicate: {primary.ReadyStandbys}, needed: {primary.NeededStandbys}"),
         { IsUnwell: true, Phase: CopyPhase.Behind, Reading.IsStreaming: true } =>
@@ -105,6 +109,8 @@ public sealed class CopyStatus
             RulesOut = true,
             Detail = Sentence.Text(reason),
         };
+
+    private string CannotCommit(Sentence why) => NodeWarning.Of(NodeWarning.CannotCommit, $"{Name}: no write succeeds: {why}");
 
     private string NoCurrentCopy(Sentence why, LogPosition end) =>
         NodeWarning.Of(NodeWarning.NoCurrentCopy, $"{Name}: {why}. This copy ends at offset {end.Offset} of history {end.History}");

@@ -36,6 +36,9 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
 
     public bool IsLate => _tracker.IsLate;
 
+    /// <value>It is the primary, does not answer, and shows no sign of work.</value>
+    public bool Hangs { get; private set; }
+
     public bool IsUnwell => _tracker.IsUnwell;
 
     public bool IsStray => _tracker.IsStray;
@@ -47,10 +50,12 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     /// <value>No copy has run or been starting for longer than a recovery takes.</value>
     public bool AreAllStopped { get; private set; }
 
-    public CopyComparison Copies => new(session.Table, host.Clone.Name, host.Nodes) { Unseen = session.UnseenCopies };
+    public CopyComparison Copies => new(session.Table, host.Clone.Name, host.Nodes) { Unseen = session.UnseenCopies, Era = session.Era };
 
     private CopyFacts Facts =>
         Phase == CopyPhase.Replicating && _hasToldOfDisk ? _tracker.Facts with { Disk = CopyDisk.Works } : _tracker.Facts;
+
+    private CopyRewind Rewind => field ??= new(host, session, Hold);
 
     private RoutineJob Looks => field ??= new(session.Clock, Look);
 
@@ -74,6 +79,7 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     {
         var copies = Copies;
         Hold.Follow(copies.Record);
+        Rewind.Follow();
         var leaving = Commits.Patience is null ? 0 : copies.Nodes.Count(node => copies.IsStopping(node) || copies.IsStopped(node));
         var before = _seen;
         _seen = (copies.Primary, copies.Round, copies.Record?.IsAlone == true, leaving);
@@ -120,6 +126,7 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     private void Enter(bool isPaused)
     {
         (IsPaused, _generation, Reading) = (isPaused, _generation + 1, null);
+        Hangs = false;
         _tracker.Enter(PhaseWithoutReading(), Hold.Reading);
         Publish();
     }
@@ -162,16 +169,20 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
         var reading = runs ? await database.Read() : null;
         var isSilentPrimary = runs && reading is null && state.Role == CopyRole.Primary;
         _tracker.Pulse = isSilentPrimary && database is IDiskDatabase silent ? await silent.TakePulse() : ServerPulse.None;
+        var hangs = isSilentPrimary && database is IDiskDatabase && await ServerHang.IsShown(database, _tracker.Pulse);
         var files = database is IDiskDatabase disk ? await disk.LookAtFiles() : null;
         // A standby may have followed a promotion that the earlier table does not show.
         if (generation != _generation || state.Role != turns.State.Role || copies.Record?.Floor.History != Copies.Record?.Floor.History)
             return;
         var before = (IsLate, Hold.Reason is null, Reading?.WriteObstacle);
         Reading = reading;
+        Hangs = hangs;
         FullFolder = files?.FullFolder;
         TrackStandstill();
         if (files is not null)
             Hold.Review(files, copies, reading);
+        if (files is not null && turns.State is { Role: CopyRole.Stopped, Wants: CopyAction.None })
+            Rewind.BeginIfDue(Copies, files);
         if (!runs)
             _tracker.Enter(PhaseWithoutReading(), Hold.Reading);
         var hasLostVip = session.TroubleOf(host.Clone.Name) != RoleTrouble.None;
@@ -200,10 +211,12 @@ internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSessio
     private async Routine ChangeSetting(IReadOnlyList<string> nodes)
     {
         var change = _tracker.Setting;
+        if (change == SettingChange.None)
+            Commits.ForgetRefusal();
         if (change == SettingChange.None || host.Database is not IDiskDatabase disk)
             return;
         var generation = _generation;
-        var isChanged = await disk.SetSynchronousStandbys(change == SettingChange.Clear ? [] : nodes);
+        var isChanged = await Commits.SetStandbys(disk, change == SettingChange.Clear ? [] : nodes);
         if (isChanged && generation == _generation)
             _tracker.OnSettingChanged(change, session.Clock.Now);
     }

@@ -29,6 +29,9 @@ public interface ICopyHost
     /// <value>This node has a fence device.</value>
     bool CanBeFenced { get; }
 
+    /// <value>False: the clone's group is unmanaged.</value>
+    bool IsManaged { get; }
+
     /// <value>Null: the cluster has only the OCF agent's exit codes and scores.</value>
     IDatabase? Database { get; }
 

@@ -36,8 +36,15 @@ public interface IDiskDatabase : IDatabase
 
     /// <summary>Makes the server, as primary, wait for one of these standbys. That outlasts its restart.</summary>
     /// <param name="nodes">Empty: it commits alone.</param>
-    /// <returns>False: the change may or may not take effect.</returns>
-    Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes);
+    /// <returns>Null: it has accepted. Otherwise its own words, if any, and the change may or may not take effect.</returns>
+    Routine<string?> SetSynchronousStandbys(IReadOnlyList<string> nodes);
+
+    /// <summary>Lets absent standbys and a former primary follow the history that the server has just begun.</summary>
+    Routine<bool> FinishPromotion();
+
+    /// <summary>Saves the log by which a stopped copy has diverged, and makes the copy a standby of the recorded primary.</summary>
+    /// <param name="cancellation">Ends what can be ended without ruining the copy.</param>
+    Routine<RewindResult> Rewind(PrimaryRecord primary, CancellationToken cancellation);
 
     /// <summary>Finds the end of a stopped copy's log by replaying it, out of reach of clients and the primary.</summary>
     /// <param name="mayOverrun">The time counts from the replay's last progress.</param>
@@ -65,7 +72,14 @@ public sealed record DataFiles(string Folder, long? Stamp, string? FullFolder)
 {
     /// <value>From a note among the data, which survives restarts, and goes when the data is replaced.</value>
     public Divergence Divergence { get; init; }
+
+    /// <value>A rewind has taken the data away, and has not finished.</value>
+    public bool IsHalfRewound { get; init; }
 }
+
+/// <param name="Failure">Null: the copy can follow the primary.</param>
+/// <param name="HasReachedPrimary">False: the attempt has cost nothing.</param>
+public sealed record RewindResult(Sentence? Failure = null, bool HasReachedPrimary = true);
 
 public enum ServerCondition
 {

@@ -338,6 +338,8 @@ internal sealed class LocalCopy
         if (action is CopyAction.Demote or CopyAction.Stop && Host.Database is IDiskDatabase stopping)
             _ = ArchiverDeadline.Enforce(run, stopping, Session.Clock);
         var end = await run;
+        if (action == CopyAction.Promote && end.Ok && Host.Database is IDiskDatabase promoted)
+            _ = promoted.FinishPromotion();
         if (action == CopyAction.Promote && end.Ok && !await Watch.RecordPromotion())
             return AgentResult.Unfinished($"the new primary could not be recorded");
         if (!end.Ok && Host.Database is IDiskDatabase failed && await failed.LastWords() is { Length: > 0 } words)

@@ -20,7 +20,7 @@ internal sealed class Electorate
     private const int TermBits = 28;
 
     /// <summary>Terms for 1,000 restarts of voters that went on without the nodes that an operator then recovers.</summary>
-    private const ulong RecoveryTerms = 1 << 20;
+    public const ulong RecoveryTerms = 1 << 20;
 
     /// <summary>Above it, a term would not fit into <see cref="VoteState.Since"/>.</summary>
     private const long LastRevisionWithOwnTerms = 1_000_000;

@@ -15,6 +15,9 @@ internal sealed class AttributeRegister(
 
     public AttributeTable Table => Record.Table ?? AttributeTable.Empty;
 
+    /// <inheritdoc cref="AttributeStatus.Era"/>
+    public ulong Era => Record.Term / Electorate.RecoveryTerms;
+
     public ulong NextNumber => Read().Number + 1;
 
     public void Write(AttributeTable table) => Set(new(Term, NextNumber, table));

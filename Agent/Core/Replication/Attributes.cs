@@ -103,6 +103,8 @@ internal sealed class Attributes(
         var troubles = roles.Troubles();
         var areAllUpgraded = AreAllUpgraded(table);
         var hasChanged = access != _status.Access || areAllUpgraded != _status.AreAllUpgraded || !troubles.SequenceEqual(_status.Troubles);
+        var isInService = !self.Standby && cluster.Declared(cluster.Self) is { Standby: false, Maintenance: false };
+        hasChanged |= isInService != _status.IsInService;
         if (Entry is not null && !hasChanged && !isNews && !_requests.HasAnswers)
             return;
         _status = new(access, table, _requests.TakeAnswers())
@@ -110,6 +112,8 @@ internal sealed class Attributes(
             UnseenCopies = unseen.Names,
             Troubles = troubles,
             AreAllUpgraded = areAllUpgraded,
+            Era = register.Era,
+            IsInService = isInService,
         };
         step.Effects.Add(_status);
     }

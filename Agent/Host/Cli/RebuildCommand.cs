@@ -7,6 +7,7 @@ using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -63,19 +64,33 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
         Ask("release");
         if (view.ReportOf(node)?.Membership is { Standby: true } or { Maintenance: true })
             await Console.Out.WriteLineAsync($"{name} starts on {node} when the node is online again.");
-        else if (await UntilAsync(() => Ask("phase") == "replicating", clone))
-            await Console.Out.WriteLineAsync($"{name} on {node} is replicating.");
         else
-            throw new AgentException($"The new copy is in place, but {name} on {node} is not replicating yet. {Cause(group, node)}");
+            await AwaitReplicationAsync(group, clone, node);
     }
 
     /// <summary>The error of a failed start has the server's own words.</summary>
-    private string Cause(Group clones, string node)
+    private async Task AwaitReplicationAsync(Group clones, OcfResource clone, string node)
     {
-        var report = ActionWatch.Look(state, []).View.ReportOf(node);
-        var error = report?.Groups.FirstOrDefault(group => group.Group == clones.Name)?.Error;
-        return error is null ? "See status." : $"Its start has failed: {error}";
+        var earlier = StateOf(clones, node)?.FailedAtUptimeMs;
+        string? error = null;
+        var hasEnded = await UntilAsync(() => Ask("phase") == "replicating" || HasFailed(), clone);
+        if (!hasEnded || error is not null)
+        {
+            var cause = error is null ? "See status." : $"Its start has failed: {error}";
+            throw new AgentException($"The new copy is in place, but {name} on {node} is not replicating yet. {cause}");
+        }
+
+        await Console.Out.WriteLineAsync($"{name} on {node} is replicating.");
+
+        bool HasFailed()
+        {
+            error = StateOf(clones, node) is { } report && report.FailedAtUptimeMs != earlier ? report.Error : null;
+            return error is not null;
+        }
     }
+
+    private GroupReport? StateOf(Group clones, string node) =>
+        ActionWatch.Look(state, []).View.ReportOf(node)?.Groups.FirstOrDefault(group => group.Group == clones.Name);
 
     private async Task<bool> TryRewindAsync(PostgresRebuild rebuild, OcfResource clone)
     {

@@ -31,7 +31,11 @@ internal sealed class ResourcesPart : IReportSource, IDisposable
         _copies.Thread.Guard = new("finish a call to a promotable copy", state.Log<PromotableCopies>());
         host.State.Secrets.Include(_copies.Started.Read());
         var around = new CopySurroundings(new(state.Node, _copies.Thread, state.Loop.Post), _copies.Thread, state.Topology,
-            Path.Combine(host.State.ToolFolder, "coordinated"), Path.Combine(records, "copies"), state.Conditions.Raise);
+            Path.Combine(host.State.ToolFolder, "coordinated"), Path.Combine(records, "copies"), state.Conditions.Raise)
+        {
+            SavedLog = (clone, folder) =>
+                state.Events.Emit(EventKind.CopyRewinding, EventSeverity.Warning, ("resource", clone), ("folder", folder)),
+        };
         Coordinated = new(around, _copies.Started.Read);
         (_copies.Coordinated, state.Events.Flaps.IsCopy) = (Coordinated.MachineOf, Coordinated.IsCopyOrRole);
         Fencing = new(state, HasLeftOvers);

@@ -14,7 +14,7 @@ internal static class MovePlanner
         if (!group.IsWanted)
             return $"{group.Name} cannot move, because it is stopped, unmanaged or empty.";
         var isCertain = ExclusionOf(group, target) is { } excluded && IsConfirmed(excluded, group.Name, view.ReportOf(target));
-        return isCertain ? Obstacle(group, target) : null;
+        return isCertain ? Obstacle(view, group.Name, target) : null;
     }
 
     /// <summary>The agents know only pins, so a move to the preferred node is a pin and then its release.</summary>
@@ -27,7 +27,7 @@ internal static class MovePlanner
         {
             Nodes = [coordinator],
             Command = new(default, OperationKind.Move, name, target),
-            Obstacle = Obstacle(group, target),
+            Obstacle = Obstacle(view, name, target),
             Note = IsPreferred(view, group, target)
                 ? (Sentence)$"{target} is the preferred node of {name}, so the move leaves no pin."
                 : $"The move pins {name} to {target}, so preferences and weights no longer move it. "
@@ -40,7 +40,7 @@ internal static class MovePlanner
             // A group that has arrived has done what was asked, whatever comes next.
             Withdrawal = now => withdrawal(now) is { } reason && relocation.WaitsFor(now) is not null ? reason : null,
             Failure = now => relocation.Failure(now) ?? relocation.BlockedStop(now)
-                ?? grace.Lasting(now, Obstacle(ClusterView.Of(now).Group(name), target)),
+                ?? grace.Lasting(now, Obstacle(ClusterView.Of(now), name, target)),
             Afterwards = (now, hasFailed) =>
                 reversal.HasNewerRival(now) ? null : Unpin(ClusterView.Of(now), name, target, coordinator, hasFailed),
         };
@@ -66,9 +66,16 @@ internal static class MovePlanner
         ? null
         : group.Plan?.Candidates.FirstOrDefault(c => c.Node == target && c.Verdict == "ruled-out");
 
-    private static Sentence? Obstacle(GroupView? group, string target) => group is not null && ExclusionOf(group, target) is { } excluded
-        ? (Sentence)$"{group.Name} cannot move to {target} now: {Exclusions.Describe(excluded)}."
-        : null;
+    private static Sentence? Obstacle(ClusterView view, string name, string target)
+    {
+        if (view.Group(name) is not { } group || ExclusionOf(group, target) is not { } excluded)
+            return null;
+        // A copy of a database says itself why it cannot be promoted.
+        var isRole = group.Declared.Resources.Any(resource => resource is PrimaryResource && resource.Name == excluded.Condition);
+        var own = view.ReportOf(target)?.Conditions.FirstOrDefault(one => isRole && (one.Group, one.Name) == (name, excluded.Condition));
+        var reason = own is { Detail.Length: > 0 } ? Sentence.Reported(own.Detail) : Exclusions.Describe(excluded);
+        return $"{name} cannot move to {target} now: {reason}.";
+    }
 
     /// <summary>The coordinator hears a heartbeat later than the node itself that its standby has ended, or a condition passes.</summary>
     private static bool IsConfirmed(CandidateReport excluded, string group, NodeReport? own) => excluded.Reason switch

@@ -59,9 +59,12 @@ public static class CopyRules
                 continue;
             if (primary.CommitAlone == false)
             {
+                var remedy = primary.SettingRefusal is { } refusal
+                    ? ProblemRemedies.EndRefusal(refusal)
+                    : ProblemRemedies.AllowAlterSystem($"/groups/{group.Name}/resources/{clone}/commitAlone");
                 yield return new(ProblemCode.NotSynchronous, ProblemSeverity.Warning, SubjectKind.Group, group.Name,
                     $"{clone} on {node} commits without a standby, because ALTER SYSTEM fails there. A failover can lose rows.",
-                    ProblemRemedies.AllowAlterSystem($"/groups/{group.Name}/resources/{clone}/commitAlone"))
+                    remedy)
                 { Item = clone, Nodes = [node] };
             }
 
@@ -140,7 +143,7 @@ public static class CopyRules
     /// <summary>Names <c>rebuild</c> only where that command would not refuse.</summary>
     public static Sentence RemedyOfHeldCopy(ClusterView view, string warning)
     {
-        if (KeyedText.Of(warning) is { } message && Contains(message, "database.rebuilding"))
+        if (KeyedText.Of(warning)?.Contains("database.rebuilding") == true)
             return ProblemRemedies.Wait;
         var clone = WarningDescriptors.Of(warning).ItemOf(warning) ?? "";
         if (HasLostWrites(warning))
@@ -155,10 +158,7 @@ public static class CopyRules
     }
 
     /// <summary>The warning is about a former primary that has acknowledged writes which its successor lacks.</summary>
-    public static bool HasLostWrites(string warning) => KeyedText.Of(warning) is { } message && Contains(message, "database.lost-writes");
-
-    private static bool Contains(KeyedMessage message, string key) =>
-        message.Key == key || (message.Args ?? []).Any(argument => Contains(argument, key));
+    public static bool HasLostWrites(string warning) => KeyedText.Of(warning)?.Contains("database.lost-writes") == true;
 
     /// <summary>The remedies of the nodes that ask an operator to choose the next primary.</summary>
     private static IEnumerable<Sentence> Choices(ClusterView view, string clone) => view.Reports.SelectMany(report => report.Warnings)

@@ -27,8 +27,9 @@ internal static class LastCopyRules
             return null;
         if (primary.Alone == true)
         {
+            var remedy = primary.SettingRefusal is { } refusal ? ProblemRemedies.EndRefusal(refusal) : ProblemRemedies.RestoreStandby;
             return new(ProblemCode.LastCopy, ProblemSeverity.Warning, SubjectKind.Group, group,
-                $"Only {node} has the current data of {clone.Name}, so no other copy can take over.", ProblemRemedies.RestoreStandby)
+                $"Only {node} has the current data of {clone.Name}, so no other copy can take over.", remedy)
             { Nodes = [node], Suspects = CopyRules.MissingStandbys(view, clone.Name) };
         }
 

@@ -56,8 +56,12 @@ internal sealed class LastVotes
         var others = _alive.FindAll(other => other != node);
         var reports = others.Select(_view.ReportOf).OfType<NodeReport>().ToList();
         return IsMajority(others) && reports.Count > 0
-            && reports.TrueForAll(report => !IsMajority(others.Where(other => !IsLongUnheard(report, other))));
+            && reports.TrueForAll(report => !IsMajority(others.Where(other => !IsLongApart(report, other))));
     }
+
+    /// <summary>A vote needs packets in both directions.</summary>
+    private bool IsLongApart(NodeReport report, string other) =>
+        IsLongUnheard(report, other) || (_view.ReportOf(other) is { } its && IsLongUnheard(its, report.Node));
 
     private bool IsLongUnheard(NodeReport report, string other) =>
         report.Peers.FirstOrDefault(peer => peer.Node == other) is { Up: false } silent

@@ -21,9 +21,33 @@ public sealed class LedgerTests
     [Fact]
     public void No_seed_loses_a_row_and_service_returns_with_the_nodes()
     {
-        var promotions = 0;
-        Assert.All(Enumerable.Range(1, Seeds), seed => promotions += Play(seed, value => value));
-        Assert.InRange(promotions, 3 * Seeds, int.MaxValue);
+        List<ReplicatedLog> logs = [];
+        Assert.All(Enumerable.Range(1, Seeds), seed => logs.Add(Play(seed, value => value)));
+        Assert.InRange(logs.Sum(log => log.Promotions), 3 * Seeds, int.MaxValue);
+        Assert.InRange(logs.Sum(log => log.Rewinds), Seeds / 4, int.MaxValue);
+    }
+
+    [Fact]
+    public void No_seed_rewinds_a_row_that_an_operator_has_given_up() =>
+        Assert.All(Enumerable.Range(1, Seeds), seed => Play(seed, value => value, accepts: true));
+
+    [Fact]
+    public void Seeds_notice_an_acceptance_that_counts_as_a_comparison() =>
+        Assert.Contains(Enumerable.Range(1, 3_000), seed => Record.Exception(() => Play(seed, WithEra, accepts: true))
+            is XunitException failure && failure.Message.Contains("rewinds acknowledged rows", StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 0)]
+    public void A_former_primary_rewinds_unless_recover_came_before_its_successor(ulong era, int rewinds)
+    {
+        _log.Write();
+        _log.Stop(Db1);
+        _log.Era = era;
+        Assert.Same(Db2, Elect());
+        _log.Settle();
+        _log.Rewind(Db1);
+        Assert.Equal(rewinds, _log.Rewinds);
     }
 
     [Theory]
@@ -132,13 +156,28 @@ public sealed class LedgerTests
     private static AttributeValue Without(string part, AttributeValue value) => (part, value.Key.Name, value.Value?.Split(' ')) switch
     {
         ("starts", "#cp-starts-db", _) => value with { Value = null },
-        ("last history", "#cp-mark-db", [var starts, var covered, _]) => value with { Value = $"{starts} {covered} -" },
+        ("last history", "#cp-mark-db", [var starts, var covered, _, ..]) => value with { Value = $"{starts} {covered} -" },
         ("floor", "#cp-primary-db", { } words) =>
             value with { Value = string.Join(' ', [.. words[..6], words[6].Split('/')[0] + "/0", .. words[7..]]) },
         _ => value,
     };
 
-    private static int Play(int seed, Func<AttributeValue, AttributeValue> tamper)
+    private static AttributeValue WithEra(AttributeValue value) =>
+        value.Key.Name == "#cp-primary-db" && PrimaryRecord.In(new([], [value]), "db") is { } record
+            ? (record with { Era = 0 }).ToValue("db")
+            : value;
+
+    /// <summary>The other copies are off, which is when operators do that.</summary>
+    private static void Accept(ReplicatedLog log, ReplicatedLog.Copy copy)
+    {
+        if (log.Primary is not null || copy.Role != CopyRole.Secondary)
+            return;
+        log.Copies.FindAll(other => other != copy).ForEach(log.Stop);
+        log.Accept(copy);
+        log.TryPromote(copy);
+    }
+
+    private static ReplicatedLog Play(int seed, Func<AttributeValue, AttributeValue> tamper, bool accepts = false)
     {
         var (random, log) = (new Random(seed), new ReplicatedLog(2 + (seed % 4)) { Tamper = tamper });
         for (var step = 0; step < 600; step++)
@@ -153,7 +192,9 @@ public sealed class LedgerTests
                 < 72 => () => log.Stop(log.Primary ?? copy),
                 < 82 => () => log.Start(copy),
                 < 85 => () => copy.IsCutOff = random.Next(3) == 0,
-                < 88 => () => log.Rebuild(copy),
+                < 87 => () => log.Rebuild(copy),
+                < 90 => () => log.Rewind(copy),
+                < 92 when accepts => () => Accept(log, copy),
                 _ => () => log.TryPromote(copy, random.Next(16), fails: random.Next(6) == 0),
             };
             action();
@@ -165,7 +206,7 @@ public sealed class LedgerTests
         log.Settle();
         Assert.True(log.Acknowledged > before, "service does not return");
         Assert.Equal(log.Copies.Count - 1, log.Copies.Count(copy => copy.Tracker.Facts.Phase == CopyPhase.Replicating));
-        return log.Promotions;
+        return log;
     }
 
     private ReplicatedLog.Copy? Elect()

@@ -13,6 +13,7 @@ internal sealed class ReplicatedLog
     private const string Clone = "db";
 
     private readonly HashSet<int> _acknowledged = [];
+    private readonly HashSet<int> _givenUp = [];
     private AttributeTable _table;
     private Instant _now = new(0);
     private int _rows;
@@ -38,7 +39,11 @@ internal sealed class ReplicatedLog
     /// <value>A planted fault: it rewrites or drops what the agents store.</value>
     public Func<AttributeValue, AttributeValue> Tamper { get; set; } = value => value;
 
-    public CopyComparison View => new(_table, Clone, Copies.ConvertAll(copy => copy.Node));
+    public int Rewinds { get; private set; }
+
+    public ulong Era { get; set; }
+
+    public CopyComparison View => new(_table, Clone, Copies.ConvertAll(copy => copy.Node)) { Era = Era };
 
     public void Write() => Primary?.Log.Add(++_rows);
 
@@ -78,9 +83,21 @@ internal sealed class ReplicatedLog
         Store(View.StartOf(copy.Node));
     }
 
+    /// <summary>What an agent does unasked.</summary>
+    public void Rewind(Copy copy)
+    {
+        if (copy.Role != CopyRole.Stopped || View.FaultOf(copy.Node, Read(copy)) is null || !View.MayRewind(copy.Node, Read(copy)))
+            return;
+        var dropped = copy.Log.Except(Primary!.Log).ToList();
+        Assert.False(_acknowledged.Overlaps(dropped) || _givenUp.Overlaps(dropped), $"{copy.Node} rewinds acknowledged rows");
+        Rebuild(copy);
+        Rewinds++;
+    }
+
     public void Accept(Copy copy)
     {
         Array.ForEach(View.Accept(copy.Node, Read(copy)), Store);
+        _givenUp.UnionWith(_acknowledged.Except(copy.Log));
         _acknowledged.IntersectWith(copy.Log);
     }
 

@@ -29,9 +29,18 @@ public sealed class DatabaseStatusTests
 
         Assert.Equal("Condition db of servers fails on host1: the disk of /data is full", Warnings(view));
         Assert.Equal("Free some space on that disk of host1. The cluster then tries the copy again.", view.Problems[0].Remedy.Message);
-        // The killed primary has rows that no standby got.
-        Assert.StartsWith("host1 warns: copy-needs-rebuild", Warnings(After("the faults of the database end; after 40 s")),
-            StringComparison.Ordinal);
+        // The killed primary has rows that no standby got, and rewinds.
+        Assert.Empty(Warnings(After("the faults of the database end; after 40 s")));
+    }
+
+    [Theory]
+    [InlineData("the database of host1 hangs", "the server does not answer")]
+    [InlineData("the database disk hangs on host2, host3", "its standby is connected, but confirms nothing")]
+    public void A_primary_that_cannot_commit_is_critical(string fault, string cause)
+    {
+        var problem = After(fault + "; after 12 s").Problems.Single(one => one.Severity == ProblemSeverity.Critical);
+
+        Assert.Equal($"host1 warns: cannot-commit db: no write succeeds: {cause}", problem.Message);
     }
 
     [Theory]

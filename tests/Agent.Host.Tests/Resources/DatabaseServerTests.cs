@@ -87,7 +87,7 @@ public sealed class DatabaseServerTests
     [InlineData("postgres://a:5432?password=secret", "secret", "postgres://a:5432?")]
     public void A_rebuild_keeps_the_password_out_of_its_arguments(string conninfo, string? password, string rest)
     {
-        var backup = PostgresRebuild.ForBackup(conninfo);
+        var backup = PostgresLogin.ForBackup(conninfo);
         Assert.Equal(password, backup.Password);
         Assert.StartsWith(rest + "application_name=clusterportal-rebuild", backup.Connection, StringComparison.Ordinal);
     }

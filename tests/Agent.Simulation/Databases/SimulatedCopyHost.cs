@@ -29,6 +29,9 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public bool CanBeFenced => FencePlan.Levels(cluster.Topology, server.Machine.Name).Count > 0;
 
+    public bool IsManaged =>
+        server.Machine.Topology.Groups.Any(group => group.Unmanaged != true && group.Resources.Any(one => one.Name == Clone.Name));
+
     public IDatabase? Database => Clone.Coordinated == true ? this : null;
 
     private int Status => server switch
@@ -79,8 +82,31 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
         _ => ServerCondition.Failed,
     }));
 
-    public Routine<DataFiles> LookAtFiles() =>
-        Answer(() => new DataFiles("/data", server.Stamp, server.IsFull ? "/data" : null) { Divergence = server.Divergence });
+    public Routine<DataFiles> LookAtFiles() => Answer(() =>
+        new DataFiles("/data", server.IsHalfRewound ? null : server.Stamp, server.IsFull ? "/data" : null)
+        {
+            Divergence = server.Divergence,
+            IsHalfRewound = server.IsHalfRewound,
+        });
+
+    public async Routine<bool> FinishPromotion() => true;
+
+    public async Routine<RewindResult> Rewind(PrimaryRecord primary, CancellationToken cancellation)
+    {
+        await clock.Delay(Slice);
+        if (cluster.Database!.SourceOf(server) is null || cancellation.IsCancellationRequested)
+            return new(Sentence.Verbatim("the primary does not answer"), HasReachedPrimary: false);
+        if (server is { Runs: true } or { IsFull: true } or { HasHungDisk: true } or { IsHalfRewound: false, Setting.IsOn: false })
+            return new(Sentence.Verbatim("it cannot be rewound"));
+        cluster.Trace.Write(server.Machine.Name, $"DATABASE rewinds");
+        server.BeginRewind();
+        cluster.Database.Announce(server, "rewinds");
+        await clock.Delay(10 * Slice);
+        if (cluster.Database.SourceOf(server) is not { } source)
+            return new(Sentence.Verbatim("the primary has gone"));
+        server.Rebuild(source);
+        return new();
+    }
 
     public async Routine<ServerPulse> TakePulse()
     {
@@ -97,16 +123,16 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public Routine<bool> NoteDivergence(Divergence divergence) => Change(() => server.Divergence = divergence);
 
-    public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) => Answer(() =>
+    public Routine<string?> SetSynchronousStandbys(IReadOnlyList<string> nodes) => Answer(() =>
     {
         if (server is not { Runs: true, HasNoFreeConnection: false, RefusesSettings: false, CanBeAsked: true, HasHungDisk: false })
-            return false;
+            return server.RefusesSettings ? "ALTER SYSTEM is not allowed" : "";
         var step = nodes.Count == 0 ? "clears its setting" : "restores its setting";
         cluster.Trace.Write(server.Machine.Name, $"DATABASE {step}");
         server.Setting.Change(isOn: nodes.Count > 0);
         cluster.Database!.AcknowledgeLoneWrites();
         cluster.Database.Announce(server, step);
-        return true;
+        return null;
     });
 
     public async Routine<string> LastWords() => "";

@@ -17,6 +17,9 @@ internal sealed class SimulatedDatabase
     private readonly IpResource _vip;
     private readonly List<int> _acknowledged = [0];
     private readonly Dictionary<(SimulatedServer, string), Action> _triggers = [];
+
+    /// <summary>Acknowledged rows that a failover has lost, as it was allowed to.</summary>
+    private readonly HashSet<int> _givenUp = [];
     private int _rows;
 
     private SimulatedDatabase(Cluster cluster, OcfResource clone, List<Resource> resources)
@@ -73,11 +76,26 @@ internal sealed class SimulatedDatabase
         if (Primary is { } other)
             throw new InvariantException($"{Clone.Name} is primary on {other.Machine.Name} and on {server.Machine.Name} (invariant 1)");
         if (MayLoseRows)
-            _acknowledged.RemoveAll(row => !server.Log.Contains(row));
+        {
+            _givenUp.UnionWith(_acknowledged.Except(server.Log));
+            _acknowledged.RemoveAll(_givenUp.Contains);
+        }
+
         if (!server.Has(_acknowledged))
             throw new InvariantException(
                 $"{server.Machine.Name} is promoted without {_acknowledged.Except(server.Log).Count()} acknowledged rows");
     }
+
+    public void CheckRewind(SimulatedServer server)
+    {
+        var dropped = server.Log.Except(Primary!.Log).ToList();
+        if (_givenUp.Overlaps(dropped) || _acknowledged.Intersect(dropped).Any())
+            throw new InvariantException($"{server.Machine.Name} rewinds acknowledged rows");
+    }
+
+    /// <summary>The primary, if that server's node reaches it.</summary>
+    public SimulatedServer? SourceOf(SimulatedServer server) =>
+        Primary is { } primary && primary.Machine.Serves(_vip) && Reaches(server, primary) ? primary : null;
 
     public void Repair()
     {
@@ -104,10 +122,12 @@ internal sealed class SimulatedDatabase
     }
 
     private IEnumerable<SimulatedServer> InReachOf(SimulatedServer primary) => Servers.Where(one =>
-        one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false, Hangs: false }
-        && primary is { IsCutOff: false, Hangs: false } && one.Identifier == primary.Identifier
+        one is { Runs: true, IsPrimary: false, IsFull: false, Hangs: false } && one.Identifier == primary.Identifier
+        && Reaches(one, primary));
+
+    private bool Reaches(SimulatedServer one, SimulatedServer primary) => !one.IsCutOff && primary is { IsCutOff: false, Hangs: false }
         && one.Machine.Link == LinkState.Up && _cluster.Network.Open(one.Machine.Index, primary.Machine.Index)
-        && _cluster.Network.Open(primary.Machine.Index, one.Machine.Index));
+        && _cluster.Network.Open(primary.Machine.Index, one.Machine.Index);
 
     private void Tick()
     {

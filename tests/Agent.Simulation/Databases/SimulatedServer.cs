@@ -26,6 +26,11 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public Divergence Divergence { get; set; }
 
+    public bool IsHalfRewound { get; private set; }
+
+    /// <value>As a standby it has received the beginning of a record, which a crashed primary drops.</value>
+    public bool EndsInsideRecord { get; set; }
+
     /// <value>The running server does not care, but no other starts, and every action of the OCF agent fails.</value>
     public bool HasMistypedSetting { get; set; }
 
@@ -96,6 +101,8 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public void Start()
     {
+        if (IsHalfRewound)
+            throw new InvariantException($"{machine.Name} starts a half-rewound copy");
         machine.Kernel.Services.Add(database.Clone.Identity);
         Setting.Load();
         Hangs = false;
@@ -161,6 +168,7 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
         if (HasHungDisk || !primary.Has(Log))
             return;
         LogWrittenAt = primary.Log.Count - lag > Log.Count ? machine.Now : LogWrittenAt;
+        EndsInsideRecord = false;
         Log.AddRange(primary.Log.SkipLast(lag).Skip(Log.Count));
         Forks = [.. primary.Forks.Where(fork => lag == 0 || fork.Offset < (ulong)Log.Count)];
     }
@@ -168,8 +176,17 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
     /// <summary>Each row is written once, after the ones before it.</summary>
     public bool Has(List<int> rows) => rows.Count <= Log.Count && Log[rows.Count - 1] == rows[^1];
 
+    public void BeginRewind()
+    {
+        database.CheckRewind(this);
+        IsHalfRewound = true;
+        Divergence = Divergence.None;
+        Log = [0];
+    }
+
     public void Rebuild(SimulatedServer primary)
     {
+        IsHalfRewound = false;
         Identifier = primary.Identifier;
         Divergence = Divergence.None;
         (Log, Forks, WasPrimary, WasShutDown, Stamp) = ([.. primary.Log], primary.Forks, false, false, Stamp + 1);
@@ -196,10 +213,15 @@ internal sealed class SimulatedServer(Machine machine, SimulatedDatabase databas
 
     public void TakeSnapshot() => _snapshot = ([.. Log], Forks, WasPrimary, WasShutDown);
 
-    public void RestoreSnapshot() => ((Log, Forks, WasPrimary, WasShutDown), _snapshot, Stamp) = (_snapshot!.Value, null, Stamp + 1);
-
-    public CopyReading Read() => new(Identifier, Position)
+    public void RestoreSnapshot()
     {
+        ((Log, Forks, WasPrimary, WasShutDown), _snapshot, Stamp) = (_snapshot!.Value, null, Stamp + 1);
+        IsHalfRewound = false;
+    }
+
+    public CopyReading Read() => new(Identifier, EndsInsideRecord ? Position with { Offset = Position.Offset + 1 } : Position)
+    {
+        Applied = Position.Offset,
         Forks = Forks,
         IsPrimary = IsPrimary || IsStray,
         IsStreaming = database.Standbys.Contains(this),

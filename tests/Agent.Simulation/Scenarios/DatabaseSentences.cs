@@ -13,7 +13,7 @@ internal static class DatabaseSentences
             if (s.Cluster.Database!.Primary is { } primary)
                 _ = Actions.Do(s, a[0].Replace("NODE", primary.Machine.Name, StringComparison.Ordinal)) ?? throw new FormatException(a[0]);
         });
-        foreach (var step in (string[])["clears its setting", "restores its setting", "ends the mark"])
+        foreach (var step in (string[])["clears its setting", "restores its setting", "ends the mark", "rewinds"])
         {
             known.Add($"as soon as {{node}} {step}: {{action...}}", (s, a) =>
                 s.Cluster.Database!.After(On(s, a[0]), step, () => _ = Actions.Do(s, a[1]) ?? throw new FormatException(a[1])));
@@ -22,6 +22,7 @@ internal static class DatabaseSentences
         known.Add("the database of {node} lags by {number} rows", (s, a) => On(s, a[0]).Lag = Words.Number(a[1]));
         known.Add("the database of {node} replicates again", (s, a) => On(s, a[0]).IsCutOff = false);
         known.Add("the checkpointer of {node} is busy for {time...}", (s, a) => On(s, a[0]).Setting.Delay = Words.Time(a[1]));
+        known.Add("the log of {node} ends inside a record", (s, a) => On(s, a[0]).EndsInsideRecord = true);
         known.Add("the database crashes on {node}", (s, a) => On(s, a[0]).Crash());
         known.Add("clients take all connections of {node}", (s, a) => On(s, a[0]).TurnsClientsAway = true);
         known.Add("the database disk of {node} fills up", (s, a) => On(s, a[0]).IsFull = true);
@@ -74,6 +75,8 @@ internal static class DatabaseSentences
             Await(s, "10 s", () => On(s, a[0]).Machine.Copy!.Core.Status.Report?.Alone == true, () => { }));
         known.Add("the database of {node} waits for a standby", (s, a) => Await(s, "90 s", () => IsSynchronous(On(s, a[0])), () => { }));
         known.Add("the database of {node} stays asynchronous for {time...}", (s, a) => StaysAsynchronous(s, On(s, a[0]), Words.Time(a[1])));
+        known.Add("every copy is back by itself within {time...}", (s, a) =>
+            Await(s, a[0], () => s.Cluster.Machines.All(machine => IsWell(s, machine)), () => { }));
         known.Add("the remedies restore every copy within {time...}", (s, a) =>
         {
             var good = 0;

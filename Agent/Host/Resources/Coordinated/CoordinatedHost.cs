@@ -20,6 +20,11 @@ internal sealed record CopySurroundings(
     AttributeSession Session, RoutineThread Thread, Func<ClusterTopology?> Topology, string ToolFolder, string RunFolder, Action Changed)
 {
     public AttributeClient Client { get; } = new(Session, Thread);
+
+    /// <value>Gets a clone, and the folder in which its rewind has saved the log that it drops.</value>
+    public Action<string, string>? SavedLog { get; init; }
+
+    public IDatabase? DatabaseOf(OcfResource clone) => OffloadedDatabase.Of(clone, Thread, folder => SavedLog?.Invoke(clone.Name, folder));
 }
 
 /// <summary>Runs the OCF agent of a coordinated clone with Pacemaker's variables and tools.</summary>
@@ -30,10 +35,10 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
     public OcfResource Clone
     {
         get;
-        set => (field, Database) = (value, Planner.SameRun(field, value) ? Database : OffloadedDatabase.Of(value, around.Thread));
+        set => (field, Database) = (value, Planner.SameRun(field, value) ? Database : around.DatabaseOf(value));
     } = clone;
 
-    public IDatabase? Database { get; private set; } = OffloadedDatabase.Of(clone, around.Thread);
+    public IDatabase? Database { get; private set; } = around.DatabaseOf(clone);
 
     public IReadOnlyList<string> Nodes => StatusTools.NodesOf(around.Topology(), Clone.Name);
 
@@ -50,6 +55,9 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
     public TimeSpan Deadtime => TimeSpan.FromMilliseconds((around.Topology()?.Timing ?? new()).DeadtimeMs);
 
     public bool CanBeFenced => around.Topology() is { } topology && FencePlan.Levels(topology, around.Client.Node).Count > 0;
+
+    public bool IsManaged =>
+        around.Topology()?.Groups.Any(group => group.Unmanaged != true && group.Resources.Any(one => one.Name == Clone.Name)) == true;
 
     private OcfResource Declared => around.Topology()?.Groups.SelectMany(group => group.Resources).OfType<OcfResource>()
         .FirstOrDefault(declared => declared.Name == Clone.Name) ?? Clone;

@@ -12,9 +12,10 @@ namespace ClusterPortal.Agent.Host.Resources.Databases;
 internal static class OffloadedDatabase
 {
     /// <inheritdoc cref="ICopyHost.Database"/>
-    public static IDatabase? Of(OcfResource clone, RoutineThread thread) => clone.Type switch
+    /// <param name="savedLog">Gets the folder in which a rewind has saved the log that it drops.</param>
+    public static IDatabase? Of(OcfResource clone, RoutineThread thread, Action<string> savedLog) => clone.Type switch
     {
-        "pgsqlms" when new PostgresServer(clone) is { Files.Version: null or >= 12 } server => new Postgres(server, thread),
+        "pgsqlms" when new PostgresServer(clone) is { Files.Version: null or >= 12 } server => new Postgres(server, thread, savedLog),
         "redis" => new Redis(new(clone), thread),
         _ => null,
     };
@@ -30,7 +31,7 @@ internal static class OffloadedDatabase
         public IEnumerable<AttributeValue> Endorse(string node) => [];
     }
 
-    private sealed class Postgres(PostgresServer server, RoutineThread thread) : IDiskDatabase
+    private sealed class Postgres(PostgresServer server, RoutineThread thread, Action<string> savedLog) : IDiskDatabase
     {
         public Routine<CopyReading?> Read() => thread.Offload(() => server.Reader.Read(), _ => null);
 
@@ -48,8 +49,13 @@ internal static class OffloadedDatabase
 
         public Routine<bool> NoteDivergence(Divergence divergence) => thread.Offload(() => server.NoteDivergence(divergence), _ => false);
 
-        public Routine<bool> SetSynchronousStandbys(IReadOnlyList<string> nodes) =>
-            thread.Offload(() => server.SetSynchronousStandbys(nodes), _ => false);
+        public Routine<string?> SetSynchronousStandbys(IReadOnlyList<string> nodes) =>
+            thread.Offload(() => server.SetSynchronousStandbys(nodes), _ => "");
+
+        public Routine<bool> FinishPromotion() => thread.Offload(server.FinishPromotion, _ => false);
+
+        public Routine<RewindResult> Rewind(PrimaryRecord primary, CancellationToken cancellation) => thread.Offload(
+            () => new PostgresRejoin(server, primary, savedLog, thread.Ending).Run(cancellation), why => new(Sentence.Verbatim(why)));
 
         public Routine<string> LastWords() => thread.Offload(new PostgresLog(server).LastWords, _ => "");
 

@@ -21,6 +21,12 @@ internal sealed class PostgresFiles(string directory)
 
     public string DivergenceNote => Path.Combine(Folder, "clusterportal.diverged");
 
+    /// <value>While the agent rewinds the copy: what the data directory has of this node's own.</value>
+    public string KeptSettings => RealFolder + ".settings";
+
+    /// <inheritdoc cref="DataFiles.IsHalfRewound"/>
+    public bool IsHalfRewound => Stamp is null && Directory.Exists(KeptSettings);
+
     /// <value>A power loss can leave the note empty, which then counts as the worse kind.</value>
     public Divergence Divergence => PromotableCopies.Read(DivergenceNote) switch
     {
@@ -43,7 +49,15 @@ internal sealed class PostgresFiles(string directory)
     public string? FullFolder =>
         Array.Find([Folder, LogFolder], folder => Try(() => new DriveInfo(folder).AvailableFreeSpace < LeastFreeBytes));
 
-    public DataFiles Look() => new(Folder, Stamp?.Ticks, FullFolder) { Divergence = Divergence };
+    public DataFiles Look() => new(Folder, Stamp?.Ticks, FullFolder) { Divergence = Divergence, IsHalfRewound = IsHalfRewound };
+
+    /// <summary>The segments with log from that offset on. A recycled one has a later name, but still its old content.</summary>
+    public IEnumerable<string> SegmentsFrom(ulong offset) =>
+        from file in new DirectoryInfo(LogFolder).EnumerateFiles()
+        where IsSegment(file.Name)
+        let start = StartOf(file.Name, (ulong)file.Length)
+        where start + (ulong)file.Length > offset && PageAddressOf(file) == start
+        select file.FullName;
 
     /// <summary>Of a text such as 0/3000148; 0 for any other.</summary>
     public static ulong Offset(string? lsn) => lsn?.Split('/') is [var high, var low] ? (Hex(high) << 32) + Hex(low) : 0;
@@ -87,6 +101,15 @@ internal sealed class PostgresFiles(string directory)
             if (start != fork.Offset && !present.Contains((CopyState.Number(next.History), start)))
                 yield return fork.Offset;
         }
+    }
+
+    /// <summary>xlp_pageaddr of the first page, in the machine's byte order (access/xlog_internal.h).</summary>
+    private static ulong PageAddressOf(FileInfo segment)
+    {
+        var address = new byte[sizeof(ulong)];
+        using var file = File.OpenHandle(segment.FullName);
+        RandomAccess.Read(file, address, fileOffset: 8);
+        return BitConverter.ToUInt64(address);
     }
 
     private static ulong StartOf(string segment, ulong segmentBytes) => (Hex(segment[8..16]) << 32) + (Hex(segment[16..]) * segmentBytes);

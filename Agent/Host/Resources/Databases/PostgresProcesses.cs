@@ -14,6 +14,9 @@ internal sealed class PostgresProcesses(PostgresFiles files, string settings)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
+    /// <value>The names of the processes that count.</value>
+    public IReadOnlyList<string> Programs { get; init; } = ["postgres", "postmaster"];
+
     public bool AreGone => Find() is [];
 
     public List<int> All => Find() ?? [];
@@ -78,7 +81,7 @@ internal sealed class PostgresProcesses(PostgresFiles files, string settings)
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(folder), provider: null, out var process)
-                || MountTable.Text(folder + "/comm")?.Trim() is not ("postgres" or "postmaster"))
+                || !Programs.Contains(MountTable.Text(folder + "/comm")?.Trim(), StringComparer.Ordinal))
                 continue;
             var (place, itsSpace) = (Link(folder + "/cwd"), Link(folder + "/ns/pid"));
             if (MountTable.Text(folder + "/cmdline") is not { Length: > 0 } line)

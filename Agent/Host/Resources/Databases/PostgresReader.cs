@@ -29,8 +29,9 @@ internal sealed class PostgresReader(PostgresServer server, ulong port)
               - coalesce(current_setting('reserved_connections', true), '0')::int,
           current_setting('recovery_min_apply_delay') <> '0'
         from pg_control_system(), current_setting('synchronous_standby_names') names;
-        select state = 'streaming', sync_state, replay_lsn, application_name, flush_lsn from pg_stat_replication
-        where pid <> pg_backend_pid() limit 40;
+        select state = 'streaming', sync_state, replay_lsn, application_name,
+          case current_setting('synchronous_commit') when 'remote_apply' then replay_lsn else flush_lsn end
+        from pg_stat_replication where pid <> pg_backend_pid() limit 40;
         """;
 
     /// <summary>A standby needs each of these at least as high as its primary. The second name is that of pg_controldata.</summary>

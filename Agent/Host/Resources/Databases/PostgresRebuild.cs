@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Errors;
@@ -8,8 +7,8 @@ using ClusterPortal.Agent.Host.Resources.Kinds;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
 
-/// <summary>Replaces a stopped copy by a base backup. The old data stays in place until the new copy is complete.</summary>
-internal sealed partial class PostgresRebuild(PostgresServer server, CancellationToken cancellation) : IDisposable
+/// <summary>Makes new data for a stopped copy in a folder beside its data directory, and then swaps the two.</summary>
+internal sealed class PostgresRebuild(PostgresServer server, CancellationToken cancellation) : IDisposable
 {
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestCopy = TimeSpan.FromDays(7);
@@ -19,12 +18,21 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
 
     private string Fresh => _data + ".rebuilding";
 
+    private bool HasLinkedLog => new DirectoryInfo(server.Files.LogFolder).LinkTarget is not null;
+
+    /// <value>Settings and certificates in the data directory name this node, and must not become the primary's.</value>
+    private List<string> OwnSettings => [.. ((string[])["*.conf", "conf.d", "*.crt", "*.key"]).SelectMany(name => Entries(_data, name))];
+
     /// <summary>Null: renaming the data directory sets all of the old data aside.</summary>
-    public string? Obstacle() => MountTable.Here().Any(mount => (mount.Directory + "/").StartsWith(_data + "/", StringComparison.Ordinal))
+    public string? Obstacle() => MountObstacle()
+        ?? (HasLinkedLog ? $"{server.Files.LogFolder} is a symbolic link" : null)
+        ?? (Entries(Path.Combine(_data, "pg_tblspc"), "*").Length > 0 ? $"{_data} has tablespaces" : null);
+
+    /// <summary>Null: the data directory can be renamed.</summary>
+    public string? MountObstacle() =>
+        MountTable.Here().Any(mount => (mount.Directory + "/").StartsWith(_data + "/", StringComparison.Ordinal))
             ? $"{_data} is or contains a mount point"
-        : new DirectoryInfo(server.Files.LogFolder).LinkTarget is not null ? $"{server.Files.LogFolder} is a symbolic link"
-        : Entries(Path.Combine(_data, "pg_tblspc"), "*").Length > 0 ? $"{_data} has tablespaces"
-        : null;
+            : null;
 
     /// <summary>The primary that this node's primary_conninfo leads to.</summary>
     public CopyReading ReadPrimary() =>
@@ -52,30 +60,80 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
     {
         MakeFreshFolder();
         Run("cp", server.AsUser("cp", "-a", "--reflink=auto", "-T", _data, Fresh), LongestCopy);
-        var (connection, environment) = Login();
-        var source = connection.Replace("replication=true", "dbname=postgres", StringComparison.Ordinal);
-        var rewind = server.AsUser(server.Program("pg_rewind"), "-D", Fresh, "--source-server", source);
-        Run("pg_rewind", rewind with { Environment = environment }, LongestCopy);
-        // Before 16, it takes a primary without a checkpoint since its promotion to be on the old timeline, and does nothing.
-        if (!File.Exists(Path.Combine(Fresh, "backup_label")))
-            throw new AgentException("pg_rewind has found no fork.");
+        RewindFresh(longestReplay);
+    }
+
+    /// <summary>Meets every obstacle that can be foreseen, such as a missing right or missing WAL, and changes nothing.</summary>
+    public void TryRewind() => RunRewind(_data, "--dry-run");
+
+    /// <summary>
+    /// Rewinds the data itself, under another name, so that no server ever starts on a half-rewound copy. Meanwhile the data directory
+    /// has only this node's settings, and the links that would keep a full copy from replacing it.
+    /// </summary>
+    public void RewindInPlace(TimeSpan longestReplay)
+    {
+        var kept = server.Files.KeptSettings;
+        RemoveLeftOvers();
+        Remove(kept);
+        MakeFolder(kept);
+        string[] links = HasLinkedLog ? ["pg_tblspc", "pg_wal"] : ["pg_tblspc"];
+        Run("cp", server.AsUser(["cp", "-a", "-t", kept, .. OwnSettings, .. links.Select(name => Path.Combine(_data, name))]), Short);
+        Run("sync", new("sync", "-f", kept), LongestCopy);
+        Directory.Move(_data, Fresh);
+        RestoreSettings();
+        RewindFresh(longestReplay);
+    }
+
+    /// <summary>Of a half-rewound copy.</summary>
+    public void RestoreSettings()
+    {
+        Run("cp", new("cp", "-a", "-T", server.Files.KeptSettings, _data), Short);
+        Run("sync", new("sync", "-f", _data), LongestCopy);
+    }
+
+    private void RewindFresh(TimeSpan longestReplay)
+    {
+        RunRewind(Fresh);
         MakeStandby();
+        var (connection, environment) = PostgresLogin.Of(server);
         Checked("The replay of the rewound copy", server.Replay.CatchUp(Fresh, connection, environment, longestReplay, cancellation));
+    }
+
+    private void RunRewind(string folder, params IEnumerable<string> options)
+    {
+        var (connection, environment) = PostgresLogin.Of(server);
+        var source = connection.Replace("replication=true", "dbname=postgres", StringComparison.Ordinal);
+        var rewind = server.AsUser([server.Program("pg_rewind"), "-D", folder, "--source-server", source, .. options]);
+        environment["LC_ALL"] = "C";
+        var end = ProgramRun.Run(rewind with { Environment = environment }, LongestCopy, cancellation);
+        Checked("pg_rewind", end);
+        // Before 16, it takes a primary without a checkpoint since its promotion to be on the old timeline, and does nothing.
+        if (!(end.Output + end.Errors).Contains("rewinding from last common checkpoint", StringComparison.Ordinal))
+            throw new AgentException("pg_rewind has found no fork.");
     }
 
     private void MakeFreshFolder()
     {
+        RemoveLeftOvers();
+        MakeFolder(Fresh);
+    }
+
+    private void RemoveLeftOvers()
+    {
         _hasBegun = true;
-        Dispose(); // what an interrupted run has left
-        Run("install", new("install", "-d", "-m", "700", "-o", server.User, Fresh), Short);
-        Run("chown", new("chown", server.User + ":", Fresh), Short);
+        Dispose();
+    }
+
+    private void MakeFolder(string folder)
+    {
+        Run("install", new("install", "-d", "-m", "700", "-o", server.User, folder), Short);
+        Run("chown", new("chown", server.User + ":", folder), Short);
     }
 
     private void MakeStandby()
     {
         File.Delete(new PostgresFiles(Fresh).DivergenceNote);
-        // Settings and certificates in the data directory name this node, and must not become the primary's.
-        if (((string[])["*.conf", "conf.d", "*.crt", "*.key"]).SelectMany(name => Entries(_data, name)).ToList() is [_, ..] settings)
+        if (OwnSettings is [_, ..] settings)
             Run("cp", server.AsUser(["cp", "-a", "-t", Fresh, .. settings]), Short);
         Run("touch", server.AsUser("touch", Path.Combine(Fresh, "standby.signal")), Short);
     }
@@ -88,6 +146,7 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
             Directory.Move(_data, aside);
         Directory.Move(Fresh, _data);
         ProgramRun.Run(new("sync", "-f", _data), Short, CancellationToken.None);
+        Remove(server.Files.KeptSettings);
         return aside;
     }
 
@@ -95,29 +154,15 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
     {
         if (!_hasBegun || !Directory.Exists(Fresh))
             return;
-        new PostgresProcesses(new(Fresh), Fresh).End();
-        Directory.Delete(Fresh, recursive: true);
+        // Programs outlive an agent that was killed, and would go on writing under this name.
+        new PostgresProcesses(new(Fresh), Fresh) { Programs = ["postgres", "postmaster", "pg_rewind", "pg_basebackup"] }.End();
+        Remove(Fresh);
     }
 
-    /// <summary>
-    /// Other users can read arguments, so the password leaves the connection string. Under the node's own name, the backup would count as
-    /// a synchronous standby.
-    /// </summary>
-    internal static (string Connection, string? Password) ForBackup(string conninfo)
+    private static void Remove(string folder)
     {
-        if (conninfo.Contains("sslpassword", StringComparison.Ordinal))
-            throw new AgentException("Other users could read the sslpassword of primary_conninfo. Move it to a connection service file.");
-        if (conninfo.StartsWith("postgres", StringComparison.Ordinal))
-        {
-            var inUri = UriPassword().Match(conninfo).Groups["value"];
-            var uri = UriPassword().Replace(conninfo, "").TrimEnd('&', '?');
-            return (uri + (uri.Contains('?', StringComparison.Ordinal) ? '&' : '?') + "application_name=clusterportal-rebuild"
-                + "&replication=true&tcp_user_timeout=0", inUri.Success ? Uri.UnescapeDataString(inUri.Value) : null);
-        }
-
-        var pairs = Pair().Matches(conninfo).ToLookup(pair => pair.Groups["name"].Value == "password");
-        return (string.Join(' ', pairs[false]) + " application_name=clusterportal-rebuild replication=true tcp_user_timeout=0",
-            pairs[true].Select(pair => string.Concat(pair.Groups["char"].Captures)).LastOrDefault());
+        if (Directory.Exists(folder))
+            Directory.Delete(folder, recursive: true);
     }
 
     private static string[] Entries(string folder, string pattern) =>
@@ -125,39 +170,13 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
 
     private string Connect(string program, TimeSpan longest, params IEnumerable<string> arguments)
     {
-        var (connection, environment) = Login();
-        var call = server.AsUser([server.Program(program), "-w", "-d", connection, .. arguments]);
+        var (connection, environment) = PostgresLogin.Of(server);
+        var call = server.AsUser([server.Program(program), .. arguments, "-w", "-d", connection]);
         return Run(program, call with { Environment = environment }, longest);
-    }
-
-    private (string Connection, Dictionary<string, string> Environment) Login()
-    {
-        if (!Directory.Exists(server.Settings))
-        {
-            throw new AgentException($"Nothing was changed: {server.Settings} is missing, and with it this node's settings. Put the "
-                + "directory back, or run initdb and add the settings of the guide. Then run rebuild again.");
-        }
-
-        var (connection, password) = ForBackup(Checked("postgres -C primary_conninfo", server.Setting("primary_conninfo")));
-        var environment = new Dictionary<string, string>(StringComparer.Ordinal)
-        {
-            ["PGCONNECT_TIMEOUT"] = "10",
-            ["PGDATABASE"] = "replication", // under this name a standby finds its password in .pgpass
-        };
-        if (password is not null)
-            environment["PGPASSWORD"] = password;
-        return (connection, environment);
     }
 
     private string Run(string name, ProgramCall call, TimeSpan longest) => Checked(name, ProgramRun.Run(call, longest, cancellation));
 
     private string Checked(string name, ProgramEnd end) => end.Ok ? end.Output.Trim()
         : throw new AgentException($"{name} failed: {end.Failure}\n{_data} is unchanged. Fix the cause, and run the command again.");
-
-    [GeneratedRegex(@"(?<name>\w+)\s*=\s*(?:'(?:\\(?<char>.)|(?<char>[^'\\]))*'|(?:\\(?<char>.)|(?<char>[^\s\\]))*)",
-        RegexOptions.None, 1_000)]
-    private static partial Regex Pair();
-
-    [GeneratedRegex(@"(?<=://[^:/@]*):(?<value>[^@/]*)(?=@)|(?<=[?&])password=(?<value>[^&]*)&?", RegexOptions.None, 1_000)]
-    private static partial Regex UriPassword();
 }

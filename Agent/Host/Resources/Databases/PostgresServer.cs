@@ -69,12 +69,20 @@ internal sealed class PostgresServer(OcfResource clone)
     ];
 
     /// <inheritdoc cref="IDiskDatabase.SetSynchronousStandbys"/>
-    public bool SetSynchronousStandbys(IReadOnlyList<string> nodes)
+    public string? SetSynchronousStandbys(IReadOnlyList<string> nodes)
     {
         var names = string.Join(", ", nodes.Select(node => '"' + node.Replace("\"", "\"\"", StringComparison.Ordinal) + '"'));
         var value = nodes.Count == 0 ? "" : $"ANY 1 ({names})".Replace("'", "''", StringComparison.Ordinal);
-        return RunAlsoWhenFull(Port, $"alter system set synchronous_standby_names = '{value}'; select pg_reload_conf();").Ok;
+        var end = RunAlsoWhenFull(Port, $"alter system set synchronous_standby_names = '{value}'; select pg_reload_conf();");
+        return end.Ok ? null : ProgramEnd.Excerpt(end.Errors);
     }
+
+    /// <summary>
+    /// With archiving, a second promotion within one segment renames that segment, and a standby that is away then needs a full copy.
+    /// pg_rewind before 16 learns of the new timeline only from a checkpoint, which goes on if its client is ended.
+    /// </summary>
+    public bool FinishPromotion() =>
+        RunAlsoWhenFull(Port, "select pg_switch_wal() where current_setting('archive_mode') <> 'off';\ncheckpoint;").Ok;
 
     /// <summary>
     /// Commits that wait for a standby soon use up a primary's connections, but WAL senders have a limit of their own. A standby in that

@@ -24,6 +24,8 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
 
     public bool CanBeFenced => false;
 
+    public bool IsManaged => false;
+
     public IDatabase? Database => null;
 
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs);
