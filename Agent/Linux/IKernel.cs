@@ -99,8 +99,7 @@ public interface IAddresses
     /// Calls back on the calling thread, once at the start and then shortly after links or addresses changed, until it is cancelled.
     /// Changes that follow each other closely are one call. Setting an address with a lifetime is not reported.
     /// </summary>
-    /// <param name="changed">Gets the indexes of the links that switches may have forgotten: carrier lost, or a bond's failover.</param>
-    void Watch(Action<IReadOnlySet<int>> changed, CancellationToken cancellationToken);
+    void Watch(Action<AddressChanges> changed, CancellationToken cancellationToken);
 }
 
 /// <param name="Lifetime">As for <see cref="IAddresses.Set"/>.</param>

@@ -26,6 +26,9 @@ public sealed record ClientConnection(IPEndPoint Vip, IPEndPoint Client, Connect
 
     public ServiceResponse Response { get; init; }
 
+    /// <value>The client has sent a request, and has closed its end without any answer.</value>
+    public bool IsAbandoned { get; init; }
+
     /// <value>The real server that IPVS has chosen. Null: a socket of this host has the connection.</value>
     public IPEndPoint? RealServer { get; init; }
 }

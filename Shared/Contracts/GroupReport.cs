@@ -29,6 +29,10 @@ public sealed record GroupReport
     /// <value>The node's <see cref="NodeReport.UptimeMs"/> at the last of <see cref="Failures"/>.</value>
     public long? FailedAtUptimeMs { get; init; }
 
+    /// <value>True: the last of <see cref="Failures"/> was that of a program which had started. Otherwise null.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Crashed { get; init; }
+
     /// <value>
     /// The last resource that is in service, while those after it wait, start, have failed to start or are being removed.
     /// Null: the group runs whole, or does not serve.

@@ -242,7 +242,8 @@ public static class ProblemCode
     public const string GroupTwice = "group-twice";
 
     /// <summary>
-    /// It has a fail count, is being retried, or was removed and failed to stop. This is info while the count excludes no node.
+    /// It has a fail count, is being retried, or was removed and failed to stop. This is info while the count excludes no node,
+    /// and after a crash that leaves the group another standby.
     /// </summary>
     /// <manual severity="warning, info" subject="group" details="placement.md#when-a-resource-fails"/>
     public const string GroupFailed = "group-failed";

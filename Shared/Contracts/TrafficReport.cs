@@ -21,6 +21,10 @@ public sealed record TrafficReport(string Group, string Address, int Port)
     /// <value>Many hang in the handshake or in retransmissions, or their clients give up.</value>
     public bool Stalls { get; init; }
 
+    /// <value>True: many clients have sent a request and given up, and no client gets an answer. Otherwise null.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Unanswered { get; init; }
+
     /// <value>The network of the latest clients behind a router, if the owner has lost its route to all of them.</value>
     public string? LostRoute { get; init; }
 }

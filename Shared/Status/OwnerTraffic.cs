@@ -32,7 +32,10 @@ internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport O
             return tested;
         var balanced = services.Where(HasTraffic).Select(service => service.Port).ToHashSet();
         var stalls = At(port).Where(one => one.Port.Stalls && !balanced.Contains(one.Port.Port) && !balanced.Contains(0));
-        return Correct(tested, port, [.. stalls], whenNoneCompletes: ServedState.Unverified);
+        // Stalls alone may be a SYN flood, and a check that passes shows that the service answers.
+        var isDown = tested.Evidence is not (ServedEvidence.Check or ServedEvidence.HealthPath)
+            && stalls.Any(one => one.Port.Unanswered == true);
+        return Correct(tested, port, [.. stalls], whenNoneCompletes: isDown ? ServedState.NotServed : ServedState.Unverified);
     }
 
     public ServedStatus CorrectService(ServedStatus tested, VirtualService service)
@@ -91,8 +94,9 @@ internal sealed class OwnerTraffic(ClusterView view, IReadOnlyList<(NodeReport O
         var wholePortStalls = stalls.Exists(one => one.Port.RealServer is null);
         if (!someComplete && wholePortStalls && whenNoneCompletes == ServedState.NotServed)
         {
-            return Failing(tested, ServedState.NotServed, owners, ServedFault.Stalls,
-                $"Clients keep connecting, but no connection completes, as seen by {Some(owners)}.");
+            return Failing(tested, ServedState.NotServed, owners, ServedFault.Stalls, stalls.Exists(one => one.Port.Unanswered == true)
+                ? (Sentence)$"The service on {Some(owners)} answers no request of its clients."
+                : $"Clients keep connecting, but no connection completes, as seen by {Some(owners)}.");
         }
 
         var why = servers.Count > 0

@@ -32,11 +32,6 @@ def is_since(moment: str, began: float) -> bool:
     return time.time() - datetime.fromisoformat(moment).timestamp() <= time.monotonic() - began
 
 
-def has_ended_since(outage: dict[str, Any], began: float) -> bool:
-    """Its start is the earliest that is possible, which can be long before the fault."""
-    return is_since(outage["startedAt"], began - outage["durationMs"] / 1000)
-
-
 def seconds(milliseconds: float | None) -> float | None:
     return None if milliseconds is None else milliseconds / 1000
 
@@ -86,10 +81,12 @@ class Cluster:
                 for story in reversed(stories) if VIP in story["addresses"]}
 
     def outages(self, began: float) -> list[Incident]:
-        """A portal lists an outage in which nothing has started apart from the failovers. It gives the high end of the downtime."""
-        history = json.loads(self.run(PORTAL, "clusterportal availability -o json"))
-        return [Incident(None, None, outage["cause"]["code"], 0, seconds(outage["durationMs"]), outage["cause"]["message"])
-                for item in history["items"] for outage in item["outages"] if has_ended_since(outage, began)]
+        """A portal lists an outage in which nothing has started among its incidents, and apart from the failovers."""
+        token = '-H "Authorization: Bearer $(clusterportal-server admin-token)"'
+        page = json.loads(self.run(PORTAL, f"curl -fsSk {token} https://localhost:5443/api/v1/clusters/web/incidents"))
+        return [Incident(None, None, one["cause"]["code"], seconds(one.get("downtimeLowMs")), seconds(one.get("downtimeHighMs")),
+                         one["cause"]["message"])
+                for one in reversed(page["incidents"]) if is_since(one.get("endedAt", one["startedAt"]), began)]
 
     def events(self, desk: str, began: float) -> str:
         return self.run(desk, f"clusterportal events --since {time.monotonic() - began:.0f}s")

@@ -60,6 +60,17 @@ public sealed class ServedEvidenceTests
             .Select(traffic => View(failed, traffic).Problems.SingleOrDefault()?.Code));
     }
 
+    [Theory]
+    [InlineData(ServedEvidence.Ping, true, "not-served")]
+    [InlineData(ServedEvidence.Ping, null, "partly-served")]
+    [InlineData(ServedEvidence.Check, true, "partly-served")]
+    public void Unanswered_requests_are_an_outage_where_no_test_reaches_the_service(ServedEvidence shown, bool? unanswered, string code)
+    {
+        var traffic = new TrafficReport("vip", Vip, 80) { Stalls = true, Unanswered = unanswered };
+
+        Assert.Equal(code, Assert.Single(View(Check with { Shows = shown }, traffic).Problems).Code);
+    }
+
     [Fact]
     public void Traffic_verifies_a_VIP_that_every_node_has_and_outweighs_a_passing_check()
     {

@@ -22,6 +22,9 @@ internal sealed class FailureRecord
 
     public Sentence? Error { get; set; }
 
+    /// <summary>A program that had started has failed, and not for a fault of this node. So the group could start here again.</summary>
+    public bool HasCrashed { get; set; }
+
     /// <summary>For the report: the failure that the current start follows. That start has reset the error, and maybe the count.</summary>
     public (Sentence Error, int Count)? Retried { get; private set; }
 

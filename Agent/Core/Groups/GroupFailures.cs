@@ -46,6 +46,7 @@ internal sealed class GroupFailures(
         var (record, unmanaged) = (group.Failures, groups.IsUnmanaged(group));
         var failures = failure.NeedsAnotherNode && !unmanaged ? Math.Max(1, record.Threshold - record.Count) : 1;
         Count(group, failure.Resource, failure.Error, action == FailureAction.Ignore ? 0 : failures);
+        record.HasCrashed = action == FailureAction.Restart && !failure.NeedsAnotherNode && failed is { EndsWithLease: false };
         if (action == FailureAction.Ignore || unmanaged)
             return;
         switch (action)
@@ -151,6 +152,7 @@ internal sealed class GroupFailures(
     {
         var wasStable = group.State == GroupState.Started && step.Now - group.Since >= Backoff.Stable;
         var retries = group.Failures.Add(failures, resource, error, wasStable, step.Now);
+        group.Failures.HasCrashed = false;
         step.Changed = true;
         Log(group, resource, error, retries);
     }

@@ -30,7 +30,7 @@ internal static class GroupStatus
         if (failures.Error is null && group.State == GroupState.Starting && failures.Retried is var (error, count))
             return With(failures.Resource, error, count, failures.At);
         return failures is { Count: > 0, StopsEverywhere: false }
-            ? With(failures.Resource, failures.Error, failures.Count, failures.At)
+            ? With(failures.Resource, failures.Error, failures.Count, failures.At) with { Crashed = failures.HasCrashed ? true : null }
             : report;
 
         GroupReport With(string? resource, Sentence? reason, int times, Instant at) => report with

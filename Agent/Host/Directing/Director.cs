@@ -156,14 +156,19 @@ public sealed partial class Director : IAsyncDisposable
     });
 
     /// <summary>The group runs here (true), or no more.</summary>
-    public void Directing(string group, bool running) => Later(() =>
+    public void Directing(string group, bool running) => Directing(group, running, since: LeaseClock.Now);
+
+    private void Directing(string group, bool running, Instant since) => Later(() =>
     {
         if (!(running ? _running.Add(group) : _running.Remove(group)))
             return;
+        if (running && _hasTable)
+            Signals?.OnStarted(group, since);
         if (running && _topology is { } topology && _lost.Anticipate(Deadtime(topology), LeaseClock.Now))
             _health.Suspect(_lost.Servers(topology, Services));
         if (!running)
         {
+            Signals?.OnStopped(group, LeaseClock.Now);
             _shaper.Released(group, LeaseClock.Now);
             _readiness.Restart(group);
         }

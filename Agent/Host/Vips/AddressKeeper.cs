@@ -299,11 +299,11 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
     private HashSet<(string Interface, IPAddress Address)> ForeignPlaces(int wanted) =>
         wanted == 0 ? [] : [.. Ownership.Read().Foreign.Select(AddressOwnership.Place)];
 
-    private void Changed(IReadOnlySet<int> disturbed)
+    private void Changed(AddressChanges changes)
     {
         if (_held.IsEmpty)
             return;
-        _upkeep.Disturbed(disturbed);
+        _upkeep.Disturbed(changes.Disturbed);
         InspectAt(_upkeep.PausedUntil);
     }
 

@@ -8,13 +8,13 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// <summary>
 /// Waits for changes of links and addresses on a thread of its own, and passes them to a worker, never more than one at a time.
 /// </summary>
-internal sealed partial class AddressWatch(IKernel kernel, Worker worker, Action<IReadOnlySet<int>> changed, ILogger log) : IDisposable
+internal sealed partial class AddressWatch(IKernel kernel, Worker worker, Action<AddressChanges> changed, ILogger log) : IDisposable
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _end = new();
     private readonly Lock _lock = new();
-    private HashSet<int>? _waiting;
+    private AddressChanges? _waiting;
     private Task? _thread;
 
     /// <summary>Calling it again changes nothing.</summary>
@@ -57,23 +57,23 @@ internal sealed partial class AddressWatch(IKernel kernel, Worker worker, Action
         }
     }
 
-    private void Pass(IReadOnlySet<int> disturbed)
+    private void Pass(AddressChanges changes)
     {
         lock (_lock)
         {
             if (_waiting is null)
                 worker.Post(() => changed(Take()));
-            (_waiting ??= []).UnionWith(disturbed);
+            (_waiting ??= new()).Add(changes);
         }
     }
 
-    private HashSet<int> Take()
+    private AddressChanges Take()
     {
         lock (_lock)
         {
-            var disturbed = _waiting!;
+            var changes = _waiting!;
             _waiting = null;
-            return disturbed;
+            return changes;
         }
     }
 

@@ -132,6 +132,7 @@ public sealed class LinuxTrafficReader : ITrafficReader
                 info = MemoryMarshal.Read<TcpInfo>(attribute.Value);
         }
 
+        var isAbandoned = socket.State == CloseWait && info is { Acknowledged: <= 2, DataSegmentsIn: > 0, LastDataMs: > 1_000 };
         var progress = info switch
         {
             _ when socket.State == SynReceived => ConnectionProgress.Opening,
@@ -139,11 +140,16 @@ public sealed class LinuxTrafficReader : ITrafficReader
             // The host's own firewall causes a back-off without retransmissions. So does a slow reader, but only with a full window.
             { Retransmits: >= 2 } or { BackOff: >= 2, Acknowledged: < 8_192 } => ConnectionProgress.Stalled,
             { Acknowledged: > 2 } => ConnectionProgress.Completed, // SYN and FIN count as a byte each
-            { DataSegmentsIn: > 0, LastDataMs: > 1_000 } when socket.State == CloseWait => ConnectionProgress.Stalled,
+            _ when isAbandoned => ConnectionProgress.Stalled,
             _ when socket.WriteQueue > 1 => ConnectionProgress.Unconfirmed,
             _ => ConnectionProgress.Idle,
         };
-        return new(socket.Local, socket.Remote, progress) { Delivered = info.Acknowledged, Response = ResponseOf(socket, info) };
+        return new(socket.Local, socket.Remote, progress)
+        {
+            Delivered = info.Acknowledged,
+            Response = ResponseOf(socket, info),
+            IsAbandoned = isAbandoned,
+        };
     }
 
     /// <summary>A socket has an inode from its accept until its close. The kernel acknowledges for a program that hangs.</summary>

@@ -50,10 +50,13 @@ internal static class AddressMessage
             WriteIdentity(writer, index, address);
     }
 
-    public static unsafe KernelAddress? Read(NetlinkMessage message)
+    public static KernelAddress? Read(NetlinkMessage message) => message.Type == RouteConstants.NewAddress ? Parse(message) : null;
+
+    public static KernelAddress? ReadDeleted(NetlinkMessage message) =>
+        message.Type == RouteConstants.DeleteAddress ? Parse(message) : null;
+
+    private static unsafe KernelAddress? Parse(NetlinkMessage message)
     {
-        if (message.Type != RouteConstants.NewAddress)
-            return null;
         var header = message.Header<AddressHeader>();
         IPAddress? peer = null, local = null, broadcast = null;
         string? label = null;

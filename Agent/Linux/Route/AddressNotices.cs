@@ -18,14 +18,14 @@ internal sealed class AddressNotices : IDisposable
     private const int MostDatagrams = 10_000;
 
     private readonly NetlinkSocket _socket = new(NetlinkConstants.Route, RouteConstants.LinkGroup | RouteConstants.AddressGroups);
-    private HashSet<int> _disturbed = [];
+    private AddressChanges _changes = new();
 
-    public void Watch(Action<IReadOnlySet<int>> changed, CancellationToken cancellationToken)
+    public void Watch(Action<AddressChanges> changed, CancellationToken cancellationToken)
     {
         using var waiter = new EventLoopWaiter(capacity: 1);
         waiter.Add(_socket.Handle);
         using var cancelled = cancellationToken.Register(waiter.Wake);
-        changed(new HashSet<int>());
+        changed(new());
         while (!cancellationToken.IsCancellationRequested)
         {
             waiter.Wait(long.MaxValue);
@@ -38,8 +38,8 @@ internal sealed class AddressNotices : IDisposable
             while (Drain(waiter) && ++waits < MostWaits);
             if (waits == 0)
                 continue;
-            changed(_disturbed);
-            _disturbed = [];
+            changed(_changes);
+            _changes = new();
         }
     }
 
@@ -73,10 +73,12 @@ internal sealed class AddressNotices : IDisposable
     {
         if (message.Type == RouteConstants.NewAddress)
             return (message.Header<AddressHeader>().Flags & RouteConstants.Permanent) != 0;
+        if (AddressMessage.ReadDeleted(message) is { } deleted)
+            _changes.Removed.Add(deleted.Address);
         if (LinkMessage.Read(message) is not { } link)
             return message.Type == RouteConstants.DeleteAddress;
         if (!link.Carrier || LinkMessage.IsFailover(message))
-            _disturbed.Add(link.Index);
+            _changes.Disturbed.Add(link.Index);
         return true;
     }
 }

@@ -86,7 +86,7 @@ internal sealed class LinuxAddresses(NetlinkClient route, LinuxLinks links) : IA
             refusal is null, refusal?.Errno is Errno.AddressNotAvailable or Errno.NoDevice or noSuchAddress ? null : refusal));
     }
 
-    public void Watch(Action<IReadOnlySet<int>> changed, CancellationToken cancellationToken)
+    public void Watch(Action<AddressChanges> changed, CancellationToken cancellationToken)
     {
         using var notices = new AddressNotices();
         notices.Watch(changed, cancellationToken);

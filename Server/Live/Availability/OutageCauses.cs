@@ -32,7 +32,7 @@ internal static class OutageCauses
         if (move is null && IsPartOfWatchedMove(outage))
             return OfHolders(outage, group);
         if (move is null)
-            return shown ?? OfFault(fault) ?? OfProbe(outage, history) ?? OfHolders(outage, group);
+            return shown ?? OfSilence(fault, outage, history) ?? OfFault(fault) ?? OfProbe(outage, history) ?? OfHolders(outage, group);
         if (move is { Pause: { } pause, HasLostOwnLink: false })
             return OfPause(move, Sentence.Text(pause.Describe()));
         if (shown is not null && (outage.Lasts || outage.Downtime.LowMs >= LongMs))
@@ -85,6 +85,20 @@ internal static class OutageCauses
             return null;
         var detail = Sentence.Reported(failed.Said("detail"));
         return Sentence.Text($"Condition {failed.Said("condition")} of {group} fails on {failed.Node}: {detail}");
+    }
+
+    /// <summary>A pause that is too short to cost a node its membership still fails the checks of all real servers.</summary>
+    private static OutageCause? OfSilence(Fact? fault, RecordedOutage outage, IReadOnlyList<ClusterEvent> history)
+    {
+        if (fault is null || outage.Lasts || Subjects.Parse(fault.Key.Subject).Kind != SubjectKind.Service)
+            return null;
+        var end = outage.Facts[^1].Order;
+        var late = history.Where(e => e.Kind == EventKind.HeartbeatLate && e.Node == fault.Key.Node);
+        var silenceMs = late.Where(e => Math.Abs((double)e.Order - end) < CheckMicroseconds).Max(e => e.Number("intervalMs"));
+        if (silenceMs is not { } ms || ms < outage.Downtime.LowMs)
+            return null;
+        var seconds = (long)Math.Max(1, Math.Round(ms / 1_000));
+        return new(EventKind.NetworkPaused, Sentence.Text($"The network paused for {seconds} s. Nothing moved."));
     }
 
     private static OutageCause? OfFault(Fact? fault)

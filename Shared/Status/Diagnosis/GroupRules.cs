@@ -124,7 +124,7 @@ internal static class GroupRules
         .Select(alike => say(Names(alike.Select(given => given.Node)), alike.First().Reason))
         .Aggregate((some, next) => some.ToString().EndsWith('.') ? Sentence.Join([some, next]) : $"{some}. {next}");
 
-    /// <summary>A failure that a restart in place has mended excludes no node, and is only worth knowing.</summary>
+    /// <summary>A failure is only worth knowing if a restart in place has mended it, or if it was a crash that cost no standby.</summary>
     private static IEnumerable<Finding> Failed(ClusterView view, GroupView group, HashSet<string> deciding)
     {
         var failed = group.Reports.Where(r => deciding.Contains(r.Node) && r.Report.State != GroupState.Blocked)
@@ -137,11 +137,12 @@ internal static class GroupRules
         var nodes = failed.ConvertAll(r => r.Node);
         var excludes = failed.Exists(r => r.Report.State == GroupState.Failed || r.Report.Failures > r.Report.FailCount)
             || group.Plan?.Candidates.Any(c => c.Reason is "failed" or "stopped-by-failure") == true;
+        var isOver = failed.TrueForAll(r => r.Report.Crashed == true) && LastResorts.AreSpare(view, group, nodes);
         var report = view.ReportOf(node)!;
         var last = LastFailure(node);
         var lacksOnlyLinks = failed.TrueForAll(r => LacksCarrier(r.Report));
         var needsCleanup = !lacksOnlyLinks && failed.Exists(r => !CopyRules.ClearsItself(view.ReportOf(r.Node)!, group, r.Report));
-        yield return new(ProblemCode.GroupFailed, excludes ? Warning : Info, SubjectKind.Group, group.Name,
+        yield return new(ProblemCode.GroupFailed, excludes && !isOver ? Warning : Info, SubjectKind.Group, group.Name,
             ByReason(failed.Select(r => (r.Node, ErrorOf(r.Node, r.Report))), (some, error) => error is null
                 ? (Sentence)$"Group {group.Name} has failed on {some}."
                 : $"Group {group.Name} has failed on {some}: {error}"),

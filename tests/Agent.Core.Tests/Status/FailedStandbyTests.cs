@@ -37,4 +37,27 @@ public sealed class FailedStandbyTests
         Assert.Equal(takesOver, player.Cluster.Owners("web").Count > 0);
         Assert.Equal(!takesOver, problems.Any(problem => problem is { Code: ProblemCode.NoStandby, Subject: "web" }));
     }
+
+    [Theory]
+    [InlineData(3, "httpd fails on host1", ProblemSeverity.Info)]
+    [InlineData(3, "httpd fails on host1; after 20 s; httpd fails on host2", ProblemSeverity.Warning)]
+    [InlineData(3, "httpd cannot start on host2; move web to host2", ProblemSeverity.Warning)]
+    [InlineData(2, "httpd fails on host1", ProblemSeverity.Warning)]
+    public void A_crash_is_only_worth_knowing_while_another_standby_is_left(int nodes, string story, ProblemSeverity severity)
+    {
+        var player = new Player($"""
+            A failure that is over.
+            {nodes} nodes
+            group web of service httpd
+            start
+            """);
+        foreach (var step in player.Actions)
+            player.Do(step);
+        foreach (var step in $"{story}; after 20 s".Split("; "))
+            player.Do(step);
+
+        var problems = new SimulatedPortal(player.Cluster).Look().Problems;
+
+        Assert.Equal(severity, problems.Single(problem => problem.Code == ProblemCode.GroupFailed).Severity);
+    }
 }

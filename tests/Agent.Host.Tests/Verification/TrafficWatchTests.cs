@@ -76,6 +76,22 @@ public sealed class TrafficWatchTests
     }
 
     [Theory]
+    [InlineData(true, ServiceResponse.Overdue, true)]
+    [InlineData(true, ServiceResponse.Answering, null)]
+    [InlineData(false, ServiceResponse.Overdue, null)]
+    public void A_service_is_unanswered_if_clients_give_up_on_requests_and_no_older_one_gets_data(
+        bool haveAsked, ServiceResponse older, bool? isUnanswered)
+    {
+        using var owner = new Owner();
+        var stalled = Enumerable.Range(1, 20).Select(port => Client(port) with { Progress = ConnectionProgress.Stalled });
+
+        var report = owner.Read(
+            [.. stalled.Select(one => one with { IsAbandoned = haveAsked }), Client(1_000) with { IsNew = false, Response = older }]);
+
+        Assert.Equal((true, isUnanswered), (report!.Stalls, report.Unanswered));
+    }
+
+    [Theory]
     [InlineData(1, false)]
     [InlineData(0, true)]
     public void Idle_connections_in_SYN_RECV_are_no_stall_while_other_clients_complete_theirs(int answered, bool stalls)

@@ -152,9 +152,9 @@ public sealed class ReportedFaultTests
         ]),
         ("It explains a fault that another field reports.",
         [
-            "GroupReport: FailedResource FailedAtUptimeMs", "PlacementReport: WaitingOn WaitRemainingMs Cause Remedies",
+            "GroupReport: FailedResource FailedAtUptimeMs Crashed", "PlacementReport: WaitingOn WaitRemainingMs Cause Remedies",
             "CandidateReport: Condition", "CheckReport: Detail Said FailsSelfTest", "PeeringReport: State Bfd",
-            "CloudReport: Detail", "MembershipReport: StandbyResource",
+            "CloudReport: Detail", "MembershipReport: StandbyResource", "CopyReport: SettingRefusal",
             "ResourceReport: Detail", "ConditionReport: Detail", "FenceReport: Detail", "PreflightFinding: Detail",
         ]),
         ("The node is no observer. If no other is, the VIP is unverified for this reason.",
@@ -167,7 +167,7 @@ public sealed class ReportedFaultTests
         ("The rule for sync-unheard compares it between two reports. VipDeliveryTests shows that.", ["TableReport: SyncUnheard"]),
         ("It is weighed against other nodes' reports. ServedEvidenceTests shows that.",
         [
-            "VipObservation: Failure Rejected", "TrafficReport: Completes Delivers", "NodeReport: Routes",
+            "VipObservation: Failure Rejected", "TrafficReport: Completes Delivers Unanswered", "NodeReport: Routes",
             "ServedEvidence: Neighbour Ping Traffic Port HealthPath Check", "TestFailure: Unreachable Refused NoAnswer Error",
         ]),
         ("A standby's result is compared with the owner's. NeglectedStandbyTests shows that.", ["NodeReport: PortTests"]),

@@ -225,6 +225,18 @@ public sealed class WatchedClusterTests
     }
 
     [Fact]
+    public void A_claim_between_two_reports_is_two_failovers()
+    {
+        var portal = new Availability.PlayedCluster();
+        portal.Play(Calm, looks: 5);
+        portal.Play(Told(Calm, "lb2", watch => watch with { Changing = ["vip"], FormerAddresses = [Vip] }), looks: 7);
+        portal.Play(Calm, looks: 20);
+
+        Assert.Equal([("lb2", "lb1", null), ("lb1", "lb2", "lb2 took the VIP for a moment, although lb1 still had it.")],
+            portal.History.Failovers(most: 20, portal.Now).Select(story => (story.From, story.To, story.ConditionError)));
+    }
+
+    [Fact]
     public void Clients_that_are_still_sent_to_the_former_master_are_not_served()
     {
         var status = Told(Calm, "lb2", watch => watch with { FormerAddresses = [Vip], Misdirected = [Vip] });

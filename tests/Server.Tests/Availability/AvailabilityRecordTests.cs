@@ -137,6 +137,22 @@ public sealed class AvailabilityRecordTests
         Assert.True(_web.Incidents() is [{ Measured: false, Cause.Code: ProblemCode.ServiceDead, Groups: [] }]);
     }
 
+    [Theory]
+    [InlineData("5500", EventKind.NetworkPaused)]
+    [InlineData("1100", ProblemCode.ServiceDead)]
+    public void A_director_that_heard_no_node_either_has_lost_its_servers_in_a_pause(string silenceMs, string cause)
+    {
+        var servers = new SignalKey(Signal.Works, "lb1", "service:http", "servers");
+        _web.Play(Served, 21);
+        _web.Tell(servers, SignalValue.Bad, -2_000, -500, (FactEvent.Detail, "No real server of http takes clients on lb1."));
+        _web.Play(Served, 3);
+        _web.Happen(-400, "lb1", EventKind.HeartbeatLate, ("peer", "lb2"), ("intervalMs", silenceMs));
+        _web.Tell(servers, SignalValue.Good, -300, -300);
+        _web.Play(Served, 5);
+
+        Assert.Equal(cause, Assert.Single(_web.Incidents()).Cause.Code);
+    }
+
     [Fact]
     public void A_first_start_and_a_stop_on_purpose_are_no_outage_but_a_start_that_does_not_come_is()
     {

@@ -10,7 +10,7 @@ internal sealed class MemoryAddresses(MemoryClock clock, MemoryLinks links) : IA
 {
     private readonly Lock _lock = new();
     private readonly List<Entry> _entries = [];
-    private Action? _removed;
+    private Action<IPAddress>? _removed;
 
     private sealed record Entry(InterfaceAddress Address, TimeSpan End);
 
@@ -60,7 +60,7 @@ internal sealed class MemoryAddresses(MemoryClock clock, MemoryLinks links) : IA
             _entries.RemoveAt(at);
         }
 
-        _removed?.Invoke();
+        _removed?.Invoke(address.Address);
         return true;
     }
 
@@ -69,19 +69,19 @@ internal sealed class MemoryAddresses(MemoryClock clock, MemoryLinks links) : IA
     public IReadOnlyList<AddressRemoval> RemoveAll(IReadOnlyList<InterfaceAddress> addresses) =>
         [.. addresses.Select(address => new AddressRemoval(Remove(address)))];
 
-    public void Watch(Action<IReadOnlySet<int>> changed, CancellationToken cancellationToken)
+    public void Watch(Action<AddressChanges> changed, CancellationToken cancellationToken)
     {
         _removed += Removed;
         try
         {
-            links.Watch(link => changed(link.Carrier ? new HashSet<int>() : [link.Index]), cancellationToken);
+            links.Watch(link => changed(new() { Disturbed = link.Carrier ? [] : [link.Index] }), cancellationToken);
         }
         finally
         {
             _removed -= Removed;
         }
 
-        void Removed() => changed(new HashSet<int>());
+        void Removed(IPAddress address) => changed(new() { Removed = [address] });
     }
 
     public void RemoveAll(string interfaceName)

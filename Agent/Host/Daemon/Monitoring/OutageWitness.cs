@@ -27,7 +27,7 @@ internal sealed class OutageWitness(StatePart state, MonitoredView cluster, Acti
     private Worker? _worker;
     private volatile bool _isBusy;
 
-    /// <summary>A test that has worked on this node fails. Safe from any thread.</summary>
+    /// <summary>A test that has worked on this node fails, or its clients get no answer. Safe from any thread.</summary>
     public void Wake()
     {
         lock (_lock)

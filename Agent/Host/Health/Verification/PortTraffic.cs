@@ -33,6 +33,9 @@ internal sealed class PortTraffic(bool isTls)
     /// <summary>Many connections have stalled, and none has completed since.</summary>
     private bool _isUnanswered;
 
+    /// <summary>Many of those had sent a request, which no SYN flood does.</summary>
+    private bool _ignoresRequests;
+
     /// <value>The real servers that have had clients lately.</value>
     public IReadOnlyDictionary<IPEndPoint, HandshakeRun> Servers => _servers;
 
@@ -42,11 +45,12 @@ internal sealed class PortTraffic(bool isTls)
         if (one is { Progress: ConnectionProgress.Stalled, RealServer: null })
             _stalledSocketAt = now;
         if (one.IsNew)
-            _young[one.Client] = new(now, one.Progress, one.Weight, Hangs: false);
+            _young[one.Client] = new(now, one.Progress, one.Weight, Hangs: false) { IsAbandoned = one.IsAbandoned };
         if (!_young.TryGetValue(one.Client, out var known) || known.IsStalled)
             return;
         var isWaiting = one.Progress is ConnectionProgress.Opening or ConnectionProgress.Unconfirmed;
         known = known with { Progress = one.Progress, Hangs = isWaiting && now - known.At >= LongestHandshake };
+        known = known with { IsAbandoned = one.IsAbandoned };
         _young[one.Client] = known;
         if (one.RealServer is { } server)
             NoteHandshake(server, known);
@@ -64,15 +68,18 @@ internal sealed class PortTraffic(bool isTls)
     }
 
     /// <summary>The port's own report, and one for each real server whose clients stall.</summary>
-    public List<TrafficReport> Report(TestedVip vip, int port, Instant now)
+    /// <param name="answersOthers">The group's programs answer clients that are connected already.</param>
+    public List<TrafficReport> Report(TestedVip vip, int port, bool answersOthers, Instant now)
     {
         Forget(now);
+        var manyStall = ManyStall(now);
         var empty = new TrafficReport(vip.Group, vip.Text, port);
         var whole = empty with
         {
             Completes = _completed.GoesOn(now) && !_balanced.IsStalled,
             Delivers = _delivered.GoesOn(now),
-            Stalls = ManyStall(now) || _balanced.IsStalled,
+            Stalls = manyStall || _balanced.IsStalled,
+            Unanswered = manyStall && _ignoresRequests && !answersOthers ? true : null,
         };
         var stalled = _servers.Where(server => server.Value.IsStalled);
         return [whole, .. stalled.Select(server => empty with { RealServer = server.Key.ToString(), Stalls = true })];
@@ -123,6 +130,7 @@ internal sealed class PortTraffic(bool isTls)
 
         // Once a hung program's queue is full, the kernel admits no new client, and only the old sockets still show the stall.
         _isUnanswered = completed == 0 && (_isUnanswered || stalled >= LeastStalls);
+        _ignoresRequests = _isUnanswered && (_ignoresRequests || _young.Values.Count(one => one.IsAbandoned) >= LeastStalls);
         var goesOn = _isUnanswered && _stalledSocketAt == now && now < _stalledAt + LongestLull;
         if (isLargeShare && (stalled >= LeastStalls || goesOn))
             _stalledAt = now;
@@ -133,6 +141,8 @@ internal sealed class PortTraffic(bool isTls)
     /// <param name="Hangs">It has waited for the client's acknowledgement for longer than a handshake takes.</param>
     private readonly record struct YoungConnection(Instant At, ConnectionProgress Progress, int Weight, bool Hangs)
     {
+        public bool IsAbandoned { get; init; }
+
         public bool IsStalled => Progress == ConnectionProgress.Stalled || (Hangs && Progress == ConnectionProgress.Unconfirmed);
     }
 

@@ -82,7 +82,7 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
         Answering = [.. byGroup.Where(AreAnswered).Select(group => group.Key)];
 
         List<TrafficReport> traffic = [.. _ports
-            .SelectMany(port => port.Value.Report(held[port.Key.Vip], port.Key.Port, now),
+            .SelectMany(port => ReportsOf(port.Value, held[port.Key.Vip], port.Key.Port, now),
                 (port, report) => report with { LostRoute = _routes.LostRoute(port.Key.Vip)?.ToString() })
             .Where(one => one.Completes || HasFault(one)).OrderByDescending(HasFault).Take(MostReported)];
         if (_balances)
@@ -109,6 +109,9 @@ internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDispos
 
     private static bool AreAnswered(IEnumerable<ServiceResponse> clients) => clients.Contains(ServiceResponse.Answering)
         || (!clients.Contains(ServiceResponse.Overdue) && clients.Count(one => one == ServiceResponse.Idle) >= LeastIdleClients);
+
+    private List<TrafficReport> ReportsOf(PortTraffic traffic, TestedVip vip, int port, Instant now) =>
+        traffic.Report(vip, port, answersOthers: Answering.Contains(vip.Group, StringComparer.Ordinal), now);
 
     private List<ServerTraffic> Servers(Instant now) =>
     [

@@ -109,7 +109,8 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
 
     /// <summary>A SYN flood and real servers cause stalls behind any director. So a standby's test must confirm them.</summary>
     private static bool OnlyStalls(ClusterView view, ServedStatus outage) => view.Problems.Any(problem =>
-        problem.Code == ProblemCode.NotServed && problem.Subject == outage.Service && problem.Data.GetValueOrDefault("reason") == "stalls");
+        problem.Code == ProblemCode.NotServed && problem.Subject == (outage.Service ?? outage.Group)
+        && problem.Data.GetValueOrDefault("reason") == "stalls");
 
     private ServedFacts FactsOf(ClusterView view, NodeReport own, string group, Dictionary<string, RelayAnswer> answers)
     {

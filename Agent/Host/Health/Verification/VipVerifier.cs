@@ -169,7 +169,8 @@ internal sealed partial class VipVerifier : IDisposable
         Signals?.Sample(_tests.Vips, now);
         var hasChanged = _observations.Update(_tests.Vips, now);
         _reports = _observations.Entries;
-        if (_reports.Any(one => one is { State: ObservationState.Failed, Worked: true }))
+        var isUnanswered = Clients?.Traffic.Any(port => port.Unanswered == true) == true;
+        if (isUnanswered || _reports.Any(one => one is { State: ObservationState.Failed, Worked: true }))
             TestFails?.Invoke();
         if (!hasChanged)
             return;

@@ -1,3 +1,4 @@
+using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
@@ -54,7 +55,7 @@ internal sealed partial class PredecessorWatch : IDisposable
         _standstills = new(state.Events);
         _table = new(state.Node, state.Host.Kernel.Ipvs);
         _files = new(state.Node);
-        _changes = new(state.Host.Kernel, _kernelThread, _ => ReadVips(), _log);
+        _changes = new(state.Host.Kernel, _kernelThread, changes => ReadVips(changes.Removed), _log);
         _changes.Start();
         _kernelThread.Post(FollowVips);
         _kernelThread.Post(FollowTable);
@@ -110,21 +111,22 @@ internal sealed partial class PredecessorWatch : IDisposable
 
     private void FollowVips()
     {
-        ReadVips();
+        ReadVips(removed: []);
         _kernelThread.PostAt(LeaseClock.Now + KernelInterval, FollowVips);
     }
 
-    private void ReadVips()
+    private void ReadVips(HashSet<IPAddress> removed)
     {
         var earlier = _held;
-        _held = Try(NewVipReading, unknown: new([], new()));
-        if (!_held.Addresses.SequenceEqual(earlier.Addresses) || _held.Watch.Misdirected?.Count != earlier.Watch.Misdirected?.Count)
+        _held = Try(() => NewVipReading(removed), unknown: new([], new()));
+        var hasMoved = removed.Count > 0 || !_held.Addresses.SequenceEqual(earlier.Addresses);
+        if (hasMoved || _held.Watch.Misdirected?.Count != earlier.Watch.Misdirected?.Count)
             _state.Board.Changed();
     }
 
-    private VipReading NewVipReading()
+    private VipReading NewVipReading(HashSet<IPAddress> removed)
     {
-        var (addresses, watch) = _vips.Read(Topology, LeaseClock.Now);
+        var (addresses, watch) = _vips.Read(Topology, LeaseClock.Now, removed);
         var former = addresses.Where(vip => MayLoseClients && watch.FormerAddresses.Contains(vip.Address, StringComparer.Ordinal));
         var misdirected = Try(() => _former.WithClients(former, LeaseClock.Now), unknown: []);
         return new(addresses, watch with { Misdirected = misdirected.Count > 0 ? misdirected : null });

@@ -1,3 +1,4 @@
+using System.Net;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
@@ -22,8 +23,9 @@ internal sealed class WatchedVips(IKernel kernel)
     public static TimeSpan LongestFailover(ClusterTopology topology) =>
         TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs * 4L / 3) + Arrival;
 
+    /// <param name="removed">Since the last reading. A VIP may have come and gone in between.</param>
     /// <exception cref="KernelException">The host cannot be read.</exception>
-    public (List<AddressReport> Addresses, WatchReport Watch) Read(ClusterTopology topology, Instant now)
+    public (List<AddressReport> Addresses, WatchReport Watch) Read(ClusterTopology topology, Instant now, params HashSet<IPAddress> removed)
     {
         var host = new HostAddresses(kernel);
         var groups = topology.Groups.Where(group => VipsOf(group).Any()).ToList();
@@ -31,7 +33,7 @@ internal sealed class WatchedVips(IKernel kernel)
         var addresses = ServiceAddresses.ResolveAll([.. groups.SelectMany(VipsOf)], kernel)
             .Select(vip => Describe(vip, host, anycast.Contains(vip.Resource))).ToList();
         _vips = addresses.DistinctBy(vip => vip.Address, StringComparer.Ordinal)
-            .ToDictionary(vip => vip.Address, vip => Continue(vip, topology, now), StringComparer.Ordinal);
+            .ToDictionary(vip => vip.Address, vip => Continue(vip, removed, topology, now), StringComparer.Ordinal);
         var watch = new WatchReport
         {
             Groups = groups.ConvertAll(StateOf),
@@ -58,10 +60,11 @@ internal sealed class WatchedVips(IKernel kernel)
     }
 
     /// <summary>The first reading counts as a change, because the machine may just have booted.</summary>
-    private History Continue(AddressReport vip, ClusterTopology topology, Instant now)
+    private History Continue(AddressReport vip, HashSet<IPAddress> removed, ClusterTopology topology, Instant now)
     {
         var earlier = _vips.GetValueOrDefault(vip.Address);
-        if (earlier is not null && earlier.IsSet == vip.Set)
+        var hasLeft = !vip.Set && IPAddress.TryParse(vip.Address, out var address) && removed.Contains(address);
+        if (earlier is not null && earlier.IsSet == vip.Set && !hasLeft)
             return earlier;
         var settlesAt = now + (vip.Set ? Overlap : LongestFailover(topology));
         return new(vip.Set, WasSet: vip.Set || earlier is not null, settlesAt);
