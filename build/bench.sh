@@ -27,6 +27,8 @@ usage: ./portal bench VERB
   throughput       measure connections and packets a second through IPVS beside keepalived, under QEMU
   ocf              measure a planned move of three OCF resources beside Pacemaker
   web [RUNS]       measure the downtime of Apache on NFS beside heartbeat and Pacemaker, on booted guests (default: 3 runs)
+  postgresql [RUNS]
+                   measure power losses and a switchover of PostgreSQL beside Patroni (default: 3 runs)
   connections      fail over with ten thousand established connections, in the lab
   checks [lab]     measure thousands of health checks; in the lab with keepalived beside them
   real-server [RUNS]
@@ -52,7 +54,7 @@ bench() {
   case ${1:-help} in
     help | -h | --help) bench_usage ;;
     all | calls | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      reliability | active-active | packets | throughput | import | dashboard | portal | memory | moves | up | scale | ocf | pauses)
+      reliability | active-active | packets | throughput | import | dashboard | portal | memory | moves | up | scale | ocf | pauses | postgresql)
       if [[ $1 =~ ^(routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
     *) bench_usage >&2; fail "There is no verb \"bench $1\"." ;;

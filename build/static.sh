@@ -32,7 +32,7 @@ check_lab_types() {
   MYPYPATH=build/guides mypy --check-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
     build/guides/{arm64,fence_machines,kinds,kubernetes,numbered,qemu,rocky}.py build/ledger/{draws,mistakes,servers}.py
   MYPYPATH=build/guides:build mypy --disallow-untyped-defs --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null \
-    --scripts-are-modules build/faults/{run,manual,*.py} build/faults/instruments/{client,crowd,inbox,shop}
+    --scripts-are-modules build/faults/{run,manual,beside-patroni,*.py} build/faults/instruments/{client,crowd,inbox,shop}
 }
 
 check_fault_table() {

@@ -130,7 +130,7 @@ public sealed partial class AlertWatch(
         if (!AlertingEvents.MayStandForPause(alert.Kind))
             return end;
         var pause = NetworkPause.Around(Microseconds.Since1970(alert.OpenedAt), cluster.Events);
-        return pause is null ? end : end with { Cause = language.Say(pause.Describe()) };
+        return pause is null || pause.HasCutOffOneNode(cluster.Events) ? end : end with { Cause = language.Say(pause.Describe()) };
     }
 
     private IReadOnlyList<ClusterAlert> OpenIn(LiveCluster cluster) =>

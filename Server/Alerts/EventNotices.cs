@@ -15,7 +15,7 @@ internal sealed class EventNotices(IAlertWording words, ClusterView view)
     public IEnumerable<Notice> Of(IEnumerable<ClusterEvent> events, IReadOnlyList<ClusterEvent> earlier)
     {
         var said = earlier.GroupBy(e => (Topic(e), IsOfStandby(e))).ToDictionary(g => g.Key, g => g.MaxBy(e => e.Order)!);
-        foreach (var e in events.OrderBy(IsOfStandby).ThenBy(e => e.Order))
+        foreach (var e in events.Where(e => !IsOnlyOfStandbysTable(e)).OrderBy(IsOfStandby).ThenBy(e => e.Order))
         {
             // What a standby has said does not stand for the director that has the clients.
             var key = (Topic(e), IsOfStandby(e));
@@ -42,13 +42,23 @@ internal sealed class EventNotices(IAlertWording words, ClusterView view)
         return service.Director.Node != e.Node && !view.HoldersOf(service.Declared.Address ?? "").Contains(e.Node, StringComparer.Ordinal);
     }
 
+    /// <summary>No client feels that. If it lasts, it is the problem servers-unreachable, which has its own message.</summary>
+    private bool IsOnlyOfStandbysTable(ClusterEvent e) =>
+        e.Kind is EventKind.PoolLow or EventKind.PoolRestored or EventKind.FallbackOn or EventKind.FallbackOff
+        && IsOfStandby(e) && RolloutAt(e) is null;
+
+    private ClusterOperation? RolloutAt(ClusterEvent e)
+    {
+        var at = view.OnPortalClock(e.Node, e.At);
+        return view.Status.Operations.FirstOrDefault(one =>
+            one.Kind == OperationKind.Apply && one.StartedAt <= at && at <= (one.EndedAt ?? at));
+    }
+
     private string Speaker(ClusterEvent e)
     {
         if (!IsOfStandby(e))
             return e.Node;
-        var at = view.OnPortalClock(e.Node, e.At);
-        var rollout = view.Status.Operations.FirstOrDefault(one => one.Kind == OperationKind.Apply
-            && one.StartedAt <= at && at <= (one.EndedAt ?? at));
+        var rollout = RolloutAt(e);
         return words.Say(rollout is null ? (Sentence)$"{e.Node} (standby)" : $"{e.Node} (standby, trying {rollout.Subject})");
     }
 

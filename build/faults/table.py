@@ -66,6 +66,10 @@ class Cell:
     def may_end_connections(self) -> bool:
         return self.exception == "give-up"
 
+    @property
+    def needs_cleanup(self) -> bool:
+        return self.exception == "unproven"
+
     def is_worse_than_single(self) -> bool:
         if self.is_like_single:
             return self.seconds > 0

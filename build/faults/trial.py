@@ -120,6 +120,8 @@ class Trial:
             time.sleep(LEAD_SECONDS)
             seen.struck = time.monotonic()
             self.cell.fault.play(scene)
+            if self.cell.needs_cleanup:
+                self.cluster.run(self.cluster.desk(seen.node), "clusterportal cleanup vip")
             seen.repair_began = scene.repair_began
             seen.repaired = time.monotonic()
             seen.has_recovered = within(RECOVERY_SECONDS, lambda: self.has_recovered(before))

@@ -86,7 +86,7 @@ class Administrator:
         self.insist(node, "clusterportal-agent online --no-wait")
 
     def writes(self, count: int = 20) -> Callable[[], bool]:
-        goal = len(self.client.acknowledged) + count
+        goal = len(self.client.acknowledged) + count * self.database.writers
         return lambda: len(self.client.acknowledged) >= goal
 
     def await_writes(self, count: int = 20) -> None:
@@ -142,13 +142,15 @@ class Administrator:
             for old in re.findall(r"The old data is in (\S+)\. Delete it", result.stdout):
                 self.run(node, f"rm -r {old}")
 
-    def recover(self, fully: bool = True) -> None:
+    def recover(self, fully: bool = True, unaided: bool = False) -> None:
+        """Unaided: the cluster has to do it without any command."""
         def has_recovered() -> bool:
             has_written = self.within(2, self.writes(5))
             if has_written and not fully:
                 return True
             status = self.status()
-            self.follow_remedies(status)
+            if not unaided:
+                self.follow_remedies(status)
             return has_written and status.count(", replicating\n") == len(self.copies) - 1
 
         self.until("service returns", has_recovered)

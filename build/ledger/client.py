@@ -1,5 +1,6 @@
-"""A client behind the router that writes ten numbered rows a second through the VIP, and notes which were acknowledged."""
+"""A client behind the router. Each of its sessions writes ten numbered rows a second through the VIP, and notes the acknowledged ones."""
 import contextlib
+import itertools
 import os
 import select
 import signal
@@ -19,14 +20,16 @@ class Database:
     pid_file: str
     may_lose_seconds: int
     role: str
+    writers: int
 
 
 DATABASES = {
     "postgresql": Database("/usr/lib/postgresql/15/bin/psql -h 192.0.2.100 -U shop -qAt -v ON_ERROR_STOP=1",
                            "insert into orders values ({}) returning n;", "table orders;", 5432,
-                           "/var/lib/postgresql/15/main/postmaster.pid", 0, "select 'master' where not pg_is_in_recovery();"),
+                           "/var/lib/postgresql/15/main/postmaster.pid", 0, "select 'master' where not pg_is_in_recovery();",
+                           writers=8),
     "redis": Database("env REDISCLI_AUTH=change-me redis-cli -h 192.0.2.100", "rpush orders {}", "lrange orders 0 -1", 6379,
-                      "/run/redis/redis-server.pid", 10, "role"),
+                      "/run/redis/redis-server.pid", 10, "role", writers=1),
 }
 
 
@@ -38,7 +41,7 @@ class Client(threading.Thread):
         self.two_primaries: list[str] = []
         self.stray_until: dict[str, float] = {}
         self.done = threading.Event()
-        self.number = int(time.time() * 10) % 2_000_000_000  # above the rows of earlier runs, and within an SQL int
+        self.numbers = itertools.count(int(time.time() * 100) % 2_000_000_000)  # above the rows of earlier runs, and within an SQL int
 
     def watch_primaries(self) -> None:
         """The first is asked again after the second, so that a quick switchover does not count."""
@@ -53,7 +56,11 @@ class Client(threading.Thread):
         return subprocess.run(self.command(session), input=self.database.role, text=True, capture_output=True).stdout.startswith("master")
 
     def run(self) -> None:
-        threading.Thread(target=self.watch_primaries).start()
+        for _ in range(self.database.writers):
+            threading.Thread(target=self.keep_writing).start()
+        self.watch_primaries()
+
+    def keep_writing(self) -> None:
         while not self.done.wait(0.1):
             with subprocess.Popen(self.command("exec " + self.database.session), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                   stderr=subprocess.DEVNULL, bufsize=0, process_group=0) as session:
@@ -63,11 +70,11 @@ class Client(threading.Thread):
 
     def write_rows(self, session: subprocess.Popen) -> None:
         while True:
-            self.number += 1
-            session.stdin.write(self.database.write.format(self.number).encode() + b"\n")
+            number = next(self.numbers)
+            session.stdin.write(self.database.write.format(number).encode() + b"\n")
             if not select.select([session.stdout], [], [], 1)[0] or not session.stdout.readline().strip().isdigit():
                 return
-            self.acknowledged.append((self.number, time.monotonic()))
+            self.acknowledged.append((number, time.monotonic()))
             if self.done.wait(0.1):
                 return
 
@@ -78,5 +85,5 @@ class Client(threading.Thread):
         return set(map(int, words)) if read.returncode == 0 and words and all(map(str.isdigit, words)) else None
 
     def longest_pause(self, since: float) -> float:
-        times = [since, *(at for _, at in self.acknowledged if at > since)]
+        times = [since, *sorted(at for _, at in self.acknowledged if at > since)]
         return max(later - earlier for earlier, later in zip(times, [*times[1:], time.monotonic()]))

@@ -20,11 +20,12 @@ class Draws:
         self.random = admin.random
         self.mistakes = mistakes
         self.faults = FAULTS | mistakes
-        self.decks = [self.deck(FAULTS), self.deck(mistakes or FAULTS), self.deck(self.faults)]
+        self.decks = [self.deck(FAULTS), self.deck(self.faults), self.deck(self.faults)]
         self.hits: collections.Counter[str] = collections.Counter()
         self.misses: collections.Counter[str] = collections.Counter()
         self.outcomes: collections.Counter[str] = collections.Counter()
         self.overlapping = 0
+        self.unaided = 0
 
     def deck(self, faults: dict) -> Iterator[str]:
         """Each kind comes once before any comes again."""
@@ -41,14 +42,19 @@ class Draws:
         """Power, cables and disks come back first. Mistakes stay until the service has returned, or the status names them."""
         primary = self.admin.primary() or NODES[0]
         hits = 0
+        names = self.deal()
+        # Only PostgreSQL has mistakes, and only it mends a diverged copy by itself.
+        unaided = bool(self.mistakes) and not self.mistakes.keys() & names
         with contextlib.ExitStack() as mistakes:
             with contextlib.ExitStack() as faults:
-                for name in self.deal():
+                for name in names:
                     stays = name in self.mistakes or self.faults[name] is move
                     hits += self.cause(name, primary, mistakes if stays else faults)
                     time.sleep(self.random.uniform(0, 10))
                 outcome = self.await_writes_or_remedy()
-            self.admin.recover(fully=False)
+            self.admin.recover(fully=False, unaided=unaided)
+        self.admin.recover(unaided=unaided)
+        self.unaided += unaided
         print(f"  {outcome}")
         self.outcomes[outcome] += 1
         self.overlapping += hits >= 2
@@ -84,5 +90,6 @@ class Draws:
             print(f"{self.hits[name]:4} hit, {self.misses[name]} missed: {name}")
         for outcome, count in self.outcomes.most_common():
             print(f"{count:4} draws: {outcome}")
+        print(f"{self.unaided:4} draws had no mistake, and all copies returned without a command")
         if futile := [name for name, count in self.misses.items() if count >= 3 and not self.hits[name]]:
             raise Failure(f"These faults have always missed: {', '.join(futile)}.")

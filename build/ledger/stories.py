@@ -104,7 +104,8 @@ def primary_diverges(admin: Administrator, primary: str, first: str, second: str
         admin.sees("cannot-commit")
         admin.lab.host(primary).off()
     admin.await_writes()
-    admin.sees(rf"3 of 3 votes(.|\n)*db on {primary}: needs rebuild")
+    admin.recover(unaided=True)
+    admin.must(primary, "clusterportal events --kind copy-rewinding | grep main.wal-")
 
 
 def standbys_shut_down_first(admin: Administrator, primary: str, first: str, second: str) -> None:

@@ -3,7 +3,7 @@ import time
 
 import stories
 from administrator import Administrator
-from faults import blocked_heartbeats, blocked_replication, partition, power_loss, standby
+from faults import blocked_heartbeats, blocked_replication, crash, partition, power_loss, standby
 from mistakes import sql, stray_promotion
 from page import Failure
 from servers import NODES
@@ -42,6 +42,15 @@ def lone_primary_leaves(admin: Administrator, primary: str, other: str) -> None:
         admin.must(primary, "systemctl stop clusterportal-agent")
     admin.sees(rf"no-current-copy .* only on {primary}")
     admin.must(primary, "systemctl start clusterportal-agent")
+
+
+def primary_crashes_twice_without_its_standby(admin: Administrator, primary: str, other: str) -> None:
+    with standby(admin, other):
+        for _ in range(2):
+            with crash(admin, primary):
+                admin.until("the server has ended", lambda: not admin.within(1, admin.writes(1)), 30)
+            admin.await_writes()
+    admin.recover(unaided=True)
 
 
 def held_standby_is_promoted_by_hand(admin: Administrator, _: str, other: str) -> None:
@@ -99,5 +108,6 @@ def recovery_fences_a_running_primary(admin: Administrator, primary: str, other:
 
 
 STORIES = [standby_loses_power, replication_breaks, standby_leaves, lone_primary_leaves, setting_is_cleared_by_hand,
+           primary_crashes_twice_without_its_standby,
            held_standby_is_promoted_by_hand, stories.primary_loses_power, stories.primary_loses_its_cable, stories.primary_crashes,
            stories.primary_hangs, stories.disk_fills_up, last_node_recovers, recovery_would_lose_rows, recovery_fences_a_running_primary]

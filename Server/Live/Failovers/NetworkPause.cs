@@ -58,6 +58,10 @@ internal sealed record NetworkPause(ClusterEvent Report)
         return scene.Topology.Nodes.Count == 2 && failedNodes is [var only] && only == scene.Move.From;
     }
 
+    /// <summary>To a pair, one dead link looks like a pause. The portal knows better if it has lost only that node's agent.</summary>
+    public bool HasCutOffOneNode(IEnumerable<ClusterEvent> history) =>
+        history.Where(e => e.Kind == EventKind.AgentDisconnected).Where(Includes).DistinctBy(e => e.Said("node")).Count() == 1;
+
     /// <summary>The group has moved or restarted.</summary>
     public bool Names(string group) => Report.List("groups").Contains(group, StringComparer.Ordinal);
 

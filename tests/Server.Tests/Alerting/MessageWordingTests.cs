@@ -63,6 +63,7 @@ public sealed class MessageWordingTests
         Assert.Equal("lb2 (standby, trying revision 11)", Speaker([Low("lb2")], []));
         Assert.Equal("lb1", Speaker([Low("lb2"), Low("lb1")], []));
         Assert.Equal("lb1", Speaker([Low("lb1")], [Low("lb2")]));
+        Assert.Empty(new EventNotices(new PlainWording(), ClusterView.Of(Healthy)).Of([Low("lb2")], []));
 
         string Speaker(ClusterEvent[] events, ClusterEvent[] earlier) => Assert.Single(notices.Of(events, earlier)).Summary.Split(':')[0];
     }

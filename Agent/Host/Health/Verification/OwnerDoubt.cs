@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Shared.Topology;
 
@@ -10,5 +11,8 @@ namespace ClusterPortal.Agent.Host.Health.Verification;
 /// <param name="Test">It blocks.</param>
 internal sealed record OwnerDoubt(ClientCheck Check, string Owner, Func<CheckOutcome> Test)
 {
+    /// <value>The last moment at which the owner is taken to have served. Null: unknown.</value>
+    public Instant? ServedAt { get; init; }
+
     public string Key => $"{Check.Address} through {Owner} {Check.Service?.Name} {Check.Port}";
 }

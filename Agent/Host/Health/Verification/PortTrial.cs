@@ -45,6 +45,9 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
 
     public bool Fails => _failsSince != Instant.Never;
 
+    /// <value>When the last test began that passed. Null: none has.</value>
+    public Instant? PassedAt { get; private set; }
+
     private bool MayOpenLater => isOfStandby && check.Scope == TargetScope.FirewallOnceOpen;
 
     private TimeSpan Interval => NoOftenerThanClients(UsualInterval);
@@ -64,6 +67,8 @@ internal sealed class PortTrial(TargetCheck check, string node, bool isOfStandby
         var passes = outcome.Ok || (!needsListener && outcome.Failure == TestFailure.Refused);
         _testedAt = began;
         _last = outcome;
+        if (passes)
+            PassedAt = began;
         _hasJustRecovered = passes && Fails;
         _failsSince = passes ? Instant.Never : Instant.Min(_failsSince, began);
     }

@@ -27,6 +27,9 @@ internal sealed class PortWatch(string node, StateDirectory state, IBalancer dir
     /// <summary>The owner repeats it every 2 s, unless it waits for a silent member.</summary>
     private static readonly TimeSpan StallMemory = TimeSpan.FromSeconds(7);
 
+    /// <summary>With a client every two seconds, the owner notices stalls and tells of them within this time.</summary>
+    private static readonly TimeSpan StallLead = TimeSpan.FromSeconds(15);
+
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _end = new();
     private readonly ErrorGuard _guard = new("test the ports of the standbys", log);
@@ -117,7 +120,9 @@ internal sealed class PortWatch(string node, StateDirectory state, IBalancer dir
             { Passes: true } => duty.Port.Services.Find(one => Stalls(one.Service!)),
             _ => null,
         };
-        return doubted is not null && director.OwnerTestOf(doubted.Service!.Name) is { } test ? new(doubted, duty.Node, test) : null;
+        if (doubted is null || director.OwnerTestOf(doubted.Service!.Name) is not { } test)
+            return null;
+        return new(doubted, duty.Node, test) { ServedAt = trial.Fails ? trial.PassedAt : LeaseClock.Now - StallLead };
     }
 
     private bool Stalls(VirtualService service) => _stalledAt.TryGetValue(service.Name, out var at) && LeaseClock.Now < at + StallMemory;

@@ -21,6 +21,9 @@ internal sealed class TestSignals(SignalLog log)
                 if (sampled.Add(key))
                     Sample(key, record, vip);
             }
+
+            foreach (var check in vip.Checks.Where(one => one is { Doubt: not null, Record.Worked: false }))
+                sampled.Add(SampleDoubt(check, vip));
         }
 
         log.Retire(key => key.Signal == Signal.Answers && !sampled.Contains(key), now);
@@ -39,6 +42,15 @@ internal sealed class TestSignals(SignalLog log)
             var part = FormattableString.Invariant($"{SignalKey.Check}{kind}{check.Target.Server.Port}");
             yield return (new(Signal.Answers, log.Node, subject, part), check.Record);
         }
+    }
+
+    /// <summary>Such a test begins after the fault. It tests the owner, and the group moves for it, so the fact is the group's.</summary>
+    private SignalKey SampleDoubt(RunningCheck check, TestedVip vip)
+    {
+        var key = new SignalKey(Signal.Answers, log.Node, Subjects.Group(vip.Group), $"{SignalKey.Check}through owner {check.Service}");
+        if (check.Record.HasMissed)
+            log.Note(key, SignalValue.Bad, check.Doubt!.ServedAt, check.Record.Change.To);
+        return key;
     }
 
     private void Sample(SignalKey key, TestRecord record, TestedVip vip)
