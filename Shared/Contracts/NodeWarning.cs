@@ -157,7 +157,10 @@ public static class NodeWarning
     /// <remarks>peers</remarks>
     public const string Drill = "drill";
 
-    /// <summary>The agent cannot write events to its state directory. It logs them, and keeps 5,000 in memory.</summary>
+    /// <summary>
+    /// The agent cannot write events to its state directory. It logs them, and keeps 5,000 in memory. Beside <c>disk-low</c>, it is no
+    /// problem of its own.
+    /// </summary>
     public const string DiskRefuses = "disk-refuses";
 
     /// <summary>

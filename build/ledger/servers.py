@@ -14,19 +14,15 @@ from page import Failure
 NODES = ["db1", "db2", "db3"]
 # A stop or a fencing that has begun goes on after its cause has ended.
 AFTERMATH_SECONDS = 30
-# A standby that logs this cannot catch up, so it is stopped for a rebuild.
-REMOVED_WAL = b"has already been removed"
 
 
 @dataclass
 class Server:
     node: str
     process: Path
-    log_start: int
     began: float = field(default_factory=time.time)
     ended: float = math.inf
     was_primary: bool = False
-    lacked_wal: bool = False
 
     def __str__(self) -> str:
         role = "primary" if self.was_primary else "standby"
@@ -71,8 +67,6 @@ class Servers(threading.Thread):
             raise Failure(f"No fault or command accounts for the stop of {', '.join(needless)}.")
 
     def had_to_stop(self, server: Server) -> bool:
-        if server.lacked_wal and not server.was_primary:
-            return True
         reasons = [reason for reason in self.reasons if reason.applies_to(server)]
         lost_votes = {node for reason in reasons if reason.takes_vote for node in reason.nodes}
         has_lost_quorum = len(lost_votes) > len(NODES) / 2
@@ -90,7 +84,6 @@ class Servers(threading.Thread):
         server = self.running.get(node)
         if server and not is_server(server.process):
             server.ended = time.time()
-            server.lacked_wal = REMOVED_WAL in read_log(server.process.parent.parent, server.log_start)
             self.stopped.append(self.running.pop(node))
 
     def note_server(self, node: str) -> None:
@@ -102,16 +95,8 @@ class Servers(threading.Thread):
         if not serves or not is_server(root / "proc" / pid):
             return
         if node not in self.running:
-            self.running[node] = Server(node, root / "proc" / pid, log_start=len(read_log(root, 0)))
+            self.running[node] = Server(node, root / "proc" / pid)
         self.running[node].was_primary |= not pid_file.with_name("standby.signal").exists()
-
-
-def read_log(root: Path, start: int) -> bytes:
-    """PostgreSQL's; empty for another database, and for a machine that is off."""
-    try:
-        return b"".join(log.read_bytes() for log in root.glob("var/log/postgresql/*.log"))[start:]
-    except OSError:
-        return b""
 
 
 def is_server(process: Path) -> bool:

@@ -22,7 +22,10 @@ internal static class QuorumRules
             yield return Handovers.OfView(view, new(ProblemCode.NoCoordinator, Critical, SubjectKind.Cluster, "",
                 $"The nodes have quorum but no coordinator, so nothing fails over. Held up by: {Names(nodes)}.",
                 ProblemRemedies.CheckView)
-            { Nodes = nodes, Suspects = nodes.SelectMany(node => Keys(node, NodeWarning.StateUnwritable, NodeWarning.DiskRefuses)) });
+            {
+                Nodes = nodes,
+                Suspects = nodes.SelectMany(node => Keys(node, NodeWarning.StateUnwritable, NodeWarning.DiskRefuses, NodeWarning.DiskLow)),
+            });
         }
 
         if (QuorumChange.Pending(view, view.Status.Topology) is { } change)

@@ -11,7 +11,7 @@ internal static class WarningRules
 
     public static IEnumerable<Finding> Of(ClusterView view) =>
         from report in view.Reports
-        from alike in report.Warnings.Distinct(StringComparer.Ordinal)
+        from alike in report.Warnings.Distinct(StringComparer.Ordinal).Where(warning => !RepeatsFullDisk(report, warning))
             .GroupBy(warning => (Code: NodeWarning.CodeOf(warning), Item: WarningDescriptors.Of(warning).ItemOf(warning)))
         let descriptor = WarningDescriptors.Of(alike.Key.Code)
         let warning = alike.Take(MostDetails)
@@ -31,6 +31,10 @@ internal static class WarningRules
                 _ => null,
             },
         };
+
+    /// <summary>The first event after the disk has filled up may come days later, and is no second fault.</summary>
+    private static bool RepeatsFullDisk(NodeReport report, string warning) =>
+        warning == NodeWarning.DiskRefuses && report.Warns(NodeWarning.DiskLow);
 
     private static Sentence Remedy(ClusterView view, string warning) => NodeWarning.CodeOf(warning) == NodeWarning.CopyNeedsRebuild
         ? CopyRules.RemedyOfHeldCopy(view, warning)

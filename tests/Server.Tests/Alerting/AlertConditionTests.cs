@@ -63,6 +63,7 @@ public sealed class AlertConditionTests
         var verdict = Shared.Status.ClusterJudge.Verdict(sick with { Topology = sick.Topology with { Groups = [] } }, Pictures.Now);
         Assert.Equal(("warn", "lb2", "disk-refuses"), (verdict.Grade, verdict.Data["nodes"], verdict.Data["fault"]));
         Assert.Equal(["disk-refuses lb2"], Faults(sick));
+        Assert.Equal(["disk-low lb2"], Faults(sick.With("lb2", r => r with { Warnings = [.. r.Warnings, "disk-low /var: 0 MB free"] })));
         Assert.False(Resolves("disk-refuses", "lb2", Healthy.WithNode("lb2", n => n with { Connected = false })));
         Assert.True(Resolves("disk-refuses", "lb2", Healthy));
     }
