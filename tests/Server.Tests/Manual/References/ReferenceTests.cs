@@ -34,13 +34,14 @@ public sealed partial class ReferenceTests
     [Fact]
     public void A_warning_has_the_documented_severity_in_a_status()
     {
-        // Beside no-ip-vs, forwarding is only info.
-        var codes = typeof(NodeWarning).GetFields().Select(f => (string)f.GetValue(null)!).Where(c => c != NodeWarning.NoIpvs).ToList();
-        var status = Pictures.Healthy(Samples.Topology("web"), "lb1").With("lb2", report => report with { Warnings = codes });
-        var problems = ClusterView.Of(status).Problems.Where(problem => problem.Subject == "lb2").ToList();
+        var healthy = Pictures.Healthy(Samples.Topology("web"), "lb1");
 
-        Assert.All(codes, code =>
-            Assert.Equal(WarningDescriptors.Of(code).Severity, problems.Find(p => p.Code == code)?.Severity ?? ProblemSeverity.Info));
+        Assert.All(typeof(NodeWarning).GetFields().Select(field => (string)field.GetValue(null)!), code =>
+        {
+            var problems = ClusterView.Of(healthy.With("lb2", report => report with { Warnings = [code] })).Problems;
+            var shown = problems.FirstOrDefault(problem => problem.Code == code && problem.Subject == "lb2");
+            Assert.Equal(WarningDescriptors.Of(code).Severity, shown?.Severity ?? ProblemSeverity.Info);
+        });
     }
 
     private static string Generate(string[] words) => words switch
