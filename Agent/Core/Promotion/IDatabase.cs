@@ -39,6 +39,9 @@ public interface IDiskDatabase : IDatabase
     /// <returns>Null: it has accepted. Otherwise its own words, if any, and the change may or may not take effect.</returns>
     Routine<string?> SetSynchronousStandbys(IReadOnlyList<string> nodes);
 
+    /// <summary>Writes what the server has changed in memory, so that its shutdown has little left to write.</summary>
+    Routine<bool> Checkpoint(TimeSpan longest);
+
     /// <summary>Lets absent standbys and a former primary follow the history that the server has just begun.</summary>
     Routine<bool> FinishPromotion();
 

@@ -264,6 +264,15 @@ internal sealed class LocalCopy
     public Routine<ResourceWord> Verify(CancellationToken cancellation, int intervalMs = 0) =>
         Verify(TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs), TimeSpan.FromMilliseconds(intervalMs), cancellation);
 
+    /// <summary>The monitor of pgsqlms puts the same question to the server, and takes several times as long.</summary>
+    public async Routine<ResourceWord> VerifyDemotion(CancellationToken cancellation)
+    {
+        if (Host.Database is not IDiskDatabase disk || await disk.Read() is not { IsPrimary: false })
+            return await Verify(cancellation, Math.Max(1, Clone.MonitorIntervalMs));
+        Take(new(OcfExit.Running, RunningAs(CopyRole.Secondary)), Stage);
+        return Word;
+    }
+
     /// <summary>
     /// Without quorum, the OCF agent of a coordinated copy cannot read its attributes, so only the server is asked. After the node has
     /// rejoined it is a probe, which restores the attributes.

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Routines;
 
@@ -6,12 +7,16 @@ namespace ClusterPortal.Agent.Core.Promotion;
 /// <summary>Publishes a coordinated copy's state, runs the notifications that are due for it, and waits for its turns.</summary>
 internal sealed class QuorumTurns : CopyTurns
 {
+    /// <summary>Covers the steps of one switchover.</summary>
+    private static readonly TimeSpan NoticeValidity = TimeSpan.FromSeconds(4);
+
     private readonly RoutineQueue _notifications;
     private readonly RoutineJob _notifier;
     private readonly RoutineJob _publisher;
 
     /// <summary>The last notification that the copy got of an action of its own.</summary>
     private (CopyAction Action, StepStage Stage) _ownNotice;
+    private Instant _noticeValidUntil = Instant.Past;
 
     public QuorumTurns(ICopyHost host, AgentCalls calls, AttributeSession session, CopyState initial)
         : base(host, calls, session, initial)
@@ -95,12 +100,22 @@ internal sealed class QuorumTurns : CopyTurns
         return isDue;
     });
 
+    /// <summary>
+    /// Clients wait for these two. pgsqlms ignores the first, and prepares an election in the second, which the cluster's comparison
+    /// replaces. What is left is its test of the server's settings, and that has just passed.
+    /// </summary>
+    private bool IsSuperfluous(CloneStep step) =>
+        step is { Stage: StepStage.Post, Action: CopyAction.Demote } or { Stage: StepStage.Pre, Action: CopyAction.Promote }
+        && Host.Database is IDiskDatabase && PrimaryRecord.In(Session.Table, Host.Clone.Name) is not null
+        && FailedNotice is null && Session.Clock.Now < _noticeValidUntil;
+
     /// <summary>As in Pacemaker, the transition goes on after a failed notification.</summary>
     private async Routine Notify(CloneStep step)
     {
-        if (Host.NotifyTimeout > TimeSpan.Zero)
+        if (Host.NotifyTimeout > TimeSpan.Zero && !IsSuperfluous(step))
         {
             var end = await RunNotification(step, CancellationToken.None);
+            _noticeValidUntil = end.Ok ? Session.Clock.Now + NoticeValidity : Instant.Past;
             var kind = (step.Stage == StepStage.Pre ? "pre-" : "post-") + AgentCall.VerbOf(step.Action);
             if (!end.Ok && Session.IsOnline)
                 FailedNotice = new(kind, end.Word.Detail);

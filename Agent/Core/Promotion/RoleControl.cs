@@ -149,13 +149,27 @@ internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
         var (hadFailed, timeout) = (copy.State.Failed || copy.HasKilledPromotion, TimeSpan.FromMilliseconds(role.StopTimeoutMs));
         copy.OnRoleDoubted();
         var isKilled = hadFailed && await copy.TryKill();
+        if (copy.IsPrimary && !hadFailed)
+            timeout -= await Checkpoint(timeout / 2, cancellation);
         if (copy.IsPrimary && (await copy.Act(CopyAction.Demote, timeout, cancellation)).Ok && !hadFailed)
-            await copy.Verify(cancellation, Math.Max(1, copy.Clone.MonitorIntervalMs));
+            await copy.VerifyDemotion(cancellation);
         copy.OnRoleReleased();
         if (isKilled || copy.IsInDoubt || copy.IsPrimary)
             return null;
         copy.OnDemotionProven();
         return ActionResult.Done;
+    }
+
+    /// <summary>Clients are still served, whereas they wait for the checkpoint of a shutdown. A loss of quorum ends the wait.</summary>
+    /// <returns>The time that it has taken.</returns>
+    private async Routine<TimeSpan> Checkpoint(TimeSpan longest, CancellationToken cancellation)
+    {
+        if (copy.Host.Database is not IDiskDatabase disk || !copy.Session.IsOnline)
+            return TimeSpan.Zero;
+        var began = copy.Now;
+        var checkpoint = disk.Checkpoint(longest);
+        await copy.Session.WaitUntil(() => checkpoint.IsCompleted || copy.Now >= began + longest, cancellation);
+        return copy.Now - began < longest ? copy.Now - began : longest;
     }
 
     /// <summary>

@@ -89,6 +89,13 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
             IsHalfRewound = server.IsHalfRewound,
         });
 
+    public async Routine<bool> Checkpoint(TimeSpan longest)
+    {
+        var isDone = server is { HasHungDisk: false, CanBeAsked: true };
+        await clock.Delay(isDone ? Slice : longest);
+        return isDone;
+    }
+
     public async Routine<bool> FinishPromotion() => true;
 
     public async Routine<RewindResult> Rewind(PrimaryRecord primary, CancellationToken cancellation)

@@ -52,6 +52,9 @@ internal static class OffloadedDatabase
         public Routine<string?> SetSynchronousStandbys(IReadOnlyList<string> nodes) =>
             thread.Offload(() => server.SetSynchronousStandbys(nodes), _ => "");
 
+        public Routine<bool> Checkpoint(TimeSpan longest) =>
+            thread.Offload(() => server.RunQuery(server.Port, "checkpoint", longest).Ok, _ => false);
+
         public Routine<bool> FinishPromotion() => thread.Offload(server.FinishPromotion, _ => false);
 
         public Routine<RewindResult> Rewind(PrimaryRecord primary, CancellationToken cancellation) => thread.Offload(
