@@ -138,6 +138,8 @@ internal sealed partial class RevisionFollower(
         // Known before the topology: a table that counts as passive for a moment would lose connections.
         foreach (var group in started)
             director.Directing(group.Group, running: true);
+        if (_handover?.Node is null && observer.Adoption is null)
+            director.WarmUp(topology);
         // A predecessor that gave up its place left everything running on purpose.
         var settled = _handover?.Node is not null || leftOvers.Settled(observer.Adoption?.Partial(topology) ?? topology, again: Resume);
         if (!isNamed)

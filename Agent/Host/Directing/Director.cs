@@ -25,6 +25,9 @@ public sealed partial class Director : IAsyncDisposable
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan TransitionInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>A node that is slower than this joins the cluster without its table.</summary>
+    private static readonly TimeSpan LongestWarmUp = TimeSpan.FromSeconds(10);
+
     /// <summary>Reading a large table takes at most this part of the time.</summary>
     private const int LookShare = 20;
 
@@ -58,6 +61,7 @@ public sealed partial class Director : IAsyncDisposable
     private DeclaredServices _declared = DeclaredServices.None;
     private Instant _nextLook = Instant.Past;
     private TableReport _report = new();
+    private bool _isCold;
     private volatile bool _hasTable;
     private volatile bool _needsTable;
 
@@ -70,6 +74,7 @@ public sealed partial class Director : IAsyncDisposable
         _kernel = kernel;
         (Kind, _ipvs) = inMemory is null || kernel.Ipvs.Available ? (TableKind.Kernel, kernel.Ipvs) : (TableKind.Memory, inMemory);
         _hasTable = _ipvs.Available;
+        _isCold = memory.Notes.Place != BootId.Of(kernel);
         memory.BeIn(BootId.Of(kernel));
         _memory = memory;
         _maglev = new MaglevTables(_ipvs, kernel.Settings, memory);
@@ -131,6 +136,19 @@ public sealed partial class Director : IAsyncDisposable
 
     /// <summary>What it directs; nothing on other nodes.</summary>
     private DeclaredServices Services => Active ? _declared : DeclaredServices.None;
+
+    /// <summary>The first call after a boot waits for the table, because a VIP without one would refuse its clients.</summary>
+    public void WarmUp(ClusterTopology topology)
+    {
+        var isNeeded = _isCold && topology.VirtualServices.Count > 0 && topology.MayDirect(_node);
+        _isCold = false;
+        if (!isNeeded)
+            return;
+        var written = new TaskCompletionSource();
+        Follow(topology);
+        _worker.Post(written.SetResult);
+        written.Task.Wait(LongestWarmUp, CancellationToken.None);
+    }
 
     public void Follow(ClusterTopology topology) => Later(() =>
     {
