@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Actions;
@@ -113,7 +114,7 @@ internal sealed class InServicePlanner(ClusterView before, string node)
 
     /// <summary>Without this standby, taking the next node out could stop all commits.</summary>
     private Sentence? WaitsForCopies(ClusterView view) => ReturningCopies(view)
-        .Where(copy => copy.State is "stopped" or "starting" or "behind" || IsStillStarting(view, copy))
+        .Where(copy => copy.State is "stopped" or "starting" or "behind" || IsStillStarting(view, copy) || IsRejoining(view, copy))
         .Select(copy => (Sentence)$"{copy.Resource} on {node} is not replicating yet").FirstOrDefault();
 
     /// <summary>A copy already replicates during its first monitor, which can still fail its start.</summary>
@@ -121,7 +122,11 @@ internal sealed class InServicePlanner(ClusterView before, string node)
         .Where(group => group.Declared.Resources.Any(resource => resource.Name == copy.Resource))
         .SelectMany(group => group.Reports).Any(on => on.Node == node && on.Report.State == GroupState.Starting);
 
-    private Sentence? HeldCopy(ClusterView view) => ReturningCopies(view).Where(copy => copy.State == "needs-rebuild")
+    private bool IsRejoining(ClusterView view, CopyView copy) =>
+        copy.State == "needs-rebuild" && view.ReportOf(node)!.Warnings.Any(CopyRules.IsBeingRebuilt);
+
+    private Sentence? HeldCopy(ClusterView view) => ReturningCopies(view)
+        .Where(copy => copy.State == "needs-rebuild" && !IsRejoining(view, copy))
         .Select(copy => (Sentence)$"{node} is back, but its copy of {copy.Resource} needs a rebuild. See status.").FirstOrDefault();
 
     /// <summary>The node's database copies that have a primary to follow.</summary>

@@ -60,7 +60,8 @@ internal sealed record NetworkPause(ClusterEvent Report)
 
     /// <summary>To a pair, one dead link looks like a pause. The portal knows better if it has lost only that node's agent.</summary>
     public bool HasCutOffOneNode(IEnumerable<ClusterEvent> history) =>
-        history.Where(e => e.Kind == EventKind.AgentDisconnected).Where(Includes).DistinctBy(e => e.Said("node")).Count() == 1;
+        history.Where(e => e.Kind == EventKind.AgentDisconnected).Where(Includes).DistinctBy(e => e.Said("node"), StringComparer.Ordinal)
+            .Count() == 1;
 
     /// <summary>The group has moved or restarted.</summary>
     public bool Names(string group) => Report.List("groups").Contains(group, StringComparer.Ordinal);

@@ -143,7 +143,7 @@ public static class CopyRules
     /// <summary>Names <c>rebuild</c> only where that command would not refuse.</summary>
     public static Sentence RemedyOfHeldCopy(ClusterView view, string warning)
     {
-        if (KeyedText.Of(warning)?.Contains("database.rebuilding") == true)
+        if (IsBeingRebuilt(warning))
             return ProblemRemedies.Wait;
         var clone = WarningDescriptors.Of(warning).ItemOf(warning) ?? "";
         if (HasLostWrites(warning))
@@ -156,6 +156,8 @@ public static class CopyRules
         return $"A rebuild needs a primary, and {clone} has none. Start the other copies, and wait for their comparison. "
             + $"If no node has the data, restore a backup on one.";
     }
+
+    public static bool IsBeingRebuilt(string warning) => KeyedText.Of(warning)?.Contains("database.rebuilding") == true;
 
     /// <summary>The warning is about a former primary that has acknowledged writes which its successor lacks.</summary>
     public static bool HasLostWrites(string warning) => KeyedText.Of(warning)?.Contains("database.lost-writes") == true;
