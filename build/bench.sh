@@ -54,7 +54,8 @@ bench() {
   case ${1:-help} in
     help | -h | --help) bench_usage ;;
     all | calls | defaults | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      reliability | active-active | packets | throughput | import | dashboard | portal | memory | moves | up | scale | ocf | pauses | postgresql)
+      reliability | active-active | packets | throughput | import | dashboard | portal | memory | moves | up | scale | ocf | \
+      pauses | postgresql)
       if [[ $1 =~ ^(routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
     *) bench_usage >&2; fail "There is no verb \"bench $1\"." ;;

@@ -18,7 +18,8 @@ internal static class LastResorts
     }
 
     /// <summary>The group runs and has a standby without these nodes, and they would still be tried after that one.</summary>
-    public static bool AreSpare(ClusterView view, GroupView group, List<string> nodes) => group is { Owners.Count: > 0, EligibleNodes: > 1 }
+    public static bool AreSpare(ClusterView view, GroupView group, List<string> nodes) =>
+        group is { Owners.Count: > 0, EligibleNodes: > 1 }
         && nodes.TrueForAll(node => group.Unfit.Any(candidate => candidate.Node == node && WouldBeTried(view, group, candidate)));
 
     private static bool Allows(ClusterView view, GroupConstraint constraint, string node)

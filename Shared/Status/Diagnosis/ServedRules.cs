@@ -112,7 +112,8 @@ internal static class ServedRules
     private static Sentence Remedy(ServedStatus status, ServedFault fault, List<string> owners, List<string> observers) => fault switch
     {
         ServedFault.NoRoute when status.State == ServedState.NotServed => ProblemRemedies.EqualRoutes,
-        ServedFault.Stalls when status is { State: ServedState.NotServed, Service: null } => ProblemRemedies.CheckHungService(Some(owners)),
+        ServedFault.Stalls when status is { State: ServedState.NotServed, Service: null } =>
+            ProblemRemedies.CheckHungService(Some(owners)),
         ServedFault.Stalls when status.State == ServedState.NotServed => ProblemRemedies.CheckForwarding(Some(owners)),
         ServedFault.Stalls when status.StalledServers.Count > 0 => ProblemRemedies.CheckStalledServer(Some(status.StalledServers)),
         ServedFault.NoRoute or ServedFault.Stalls => ProblemRemedies.CheckReturnPath(Some(owners)),

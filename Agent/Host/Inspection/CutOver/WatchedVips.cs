@@ -25,7 +25,8 @@ internal sealed class WatchedVips(IKernel kernel)
 
     /// <param name="removed">Since the last reading. A VIP may have come and gone in between.</param>
     /// <exception cref="KernelException">The host cannot be read.</exception>
-    public (List<AddressReport> Addresses, WatchReport Watch) Read(ClusterTopology topology, Instant now, params HashSet<IPAddress> removed)
+    public (List<AddressReport> Addresses, WatchReport Watch) Read(
+        ClusterTopology topology, Instant now, params HashSet<IPAddress> removed)
     {
         var host = new HostAddresses(kernel);
         var groups = topology.Groups.Where(group => VipsOf(group).Any()).ToList();

@@ -7,7 +7,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
 
-/// <summary>The steps of <see cref="IDiskDatabase.Rewind"/>. Only a copy that is ruined already gives way before its successor exists.</summary>
+/// <summary>The steps of <see cref="IDiskDatabase.Rewind"/>. All obstacles are looked for before the data is changed.</summary>
 /// <param name="savedLog">Gets the folder with the dropped WAL.</param>
 /// <param name="ending">The agent's end.</param>
 internal sealed class PostgresRejoin(PostgresServer server, PrimaryRecord primary, Action<string> savedLog, CancellationToken ending)
@@ -119,7 +119,7 @@ internal sealed class PostgresRejoin(PostgresServer server, PrimaryRecord primar
             throw new AgentException("it needs a full copy, and its disk has no room for one beside the old data.");
     }
 
-    /// <summary>Sessions with synchronous_commit = local may have been told of rows in there. A further attempt uses the same folder.</summary>
+    /// <summary>Sessions with synchronous_commit = local may have been told of rows in there. A retry uses the same folder.</summary>
     private void SaveLog()
     {
         if (server.ReadControlFile().Reading is not { } own || Files.Stamp is not { } stoppedAt)
