@@ -32,6 +32,7 @@ internal sealed class ReportedFacts
     /// <summary>For observers: when the last change was found. A bracket that began before it would hide a short stay.</summary>
     private readonly Dictionary<SignalKey, DateTimeOffset> _changedAt = [];
 
+    private readonly ShortClaims _claims = new();
     private Dictionary<SignalKey, Difference> _differences = [];
     private ClusterView? _previous;
     private DateTimeOffset _lookedAt;
@@ -46,8 +47,7 @@ internal sealed class ReportedFacts
             _differences = Holders(view, record, now).Concat(StaleFaults(view, record, now))
                 .ToDictionary(found => found.Fact.Key, Earliest);
             facts.AddRange(_differences.Values.Where(one => now >= one.DueAt).Select(one => one.Fact));
-            if (facts.Count == 0)
-                facts.AddRange(ShortClaims(view, now));
+            facts.AddRange(Claims(view, facts, now));
             _settled = _differences.Count == 0 && facts.Count == 0 ? (view, record) : null;
         }
 
@@ -118,38 +118,18 @@ internal sealed class ReportedFacts
         return report?.Runs(Subjects.Parse(key.Subject).Name) == true ? node!.ReportedAt - StalenessOf(report) : null;
     }
 
-    /// <summary>
-    /// A backup has taken a VIP and given it back between two looks, and its announcement has drawn the clients for that moment. These
-    /// are the facts of the first move. The next look finds those of the second.
-    /// </summary>
-    private List<StatusFact> ShortClaims(ClusterView view, DateTimeOffset now)
+    /// <summary>The next look finds the end of what these facts say, and dates it from now.</summary>
+    private List<StatusFact> Claims(ClusterView view, List<StatusFact> found, DateTimeOffset now)
     {
-        List<StatusFact> facts = [];
-        foreach (var group in view.Groups.Where(one => !one.Declared.OnEveryMember))
+        var facts = _previous is null ? [] : _claims.Look(view, _previous, found, since: _lookedAt - ObserversStaleness, now);
+        foreach (var fact in facts)
         {
-            if (group.Owners is not [var owner] || view.Reports.FirstOrDefault(one => HasClaimed(group, one)) is not { Node: var backup })
-                continue;
-            var from = _lookedAt - ObserversStaleness;
-            var ofOwner = new SignalKey(Signal.Holds, owner, Subjects.Group(group.Name));
-            var ofBackup = ofOwner with { Node = backup };
-            var cause = Sentence.Text($"{backup} took the VIP for a moment, although {owner} still had it.");
-            facts.Add(new(ofOwner, SignalValue.Good, SignalValue.Doubtful, from, now) { IsWatched = true, Detail = cause });
-            facts.Add(new(ofBackup, SignalValue.Bad, SignalValue.Good, from, now) { IsWatched = true });
-            _changedAt[ofOwner] = now;
-            _changedAt[ofBackup] = now;
-            _agreedUntil[ofOwner] = now;
-            _agreedUntil[ofBackup] = now;
+            _changedAt[fact.Key] = now;
+            _agreedUntil[fact.Key] = now;
         }
 
         return facts;
     }
-
-    private bool HasClaimed(GroupView group, NodeReport report) => HasJustLeft(group, report)
-        && HasShown(group.Name, report.Node, SignalValue.Bad) && !HasJustLeft(group, _previous!.ReportOf(report.Node)!);
-
-    private static bool HasJustLeft(GroupView group, NodeReport report) => report.CutOver?.Watch is { } watch
-        && watch.Changing.Contains(group.Name, StringComparer.Ordinal)
-        && watch.FormerAddresses.Intersect(group.Addresses, StringComparer.Ordinal).Any();
 
     private IEnumerable<Difference> Holders(ClusterView view, OutageRecord record, DateTimeOffset now)
     {

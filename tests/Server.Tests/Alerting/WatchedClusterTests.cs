@@ -224,11 +224,15 @@ public sealed class WatchedClusterTests
             portal.History.Failovers(most: 20, portal.Now).Select(story => (story.To, story.ConditionError)));
     }
 
-    [Fact]
-    public void A_claim_between_two_reports_is_two_failovers()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_claim_beside_the_master_is_two_failovers(int looksThatShowIt)
     {
         var portal = new Availability.PlayedCluster();
         portal.Play(Calm, looks: 5);
+        portal.Play(Changing(Watched("lb1", "lb2"), "lb2"), looksThatShowIt);
         portal.Play(Told(Calm, "lb2", watch => watch with { Changing = ["vip"], FormerAddresses = [Vip] }), looks: 7);
         portal.Play(Calm, looks: 20);
 
