@@ -24,11 +24,12 @@ public sealed record OwnerLoss(string Cause, bool WasHeld)
         var unnoticedUs = (departure.To.Us - departure.From?.Us) ?? 0;
         var since = departure.Order - unnoticedUs - TogetherUs;
         var until = failover.Arrival?.Order ?? long.MaxValue;
-        var said = events.Where(e => e.Node == failover.From && e.Order >= since && e.Order <= until).ToList();
+        var ofOwner = events.Where(e => e.Node == failover.From && e.Order >= since).ToList();
 
-        // A process that tells the departure only after its start has found the group gone.
-        if (said.Exists(e => e.Kind == EventKind.AgentStarted && e.Order <= departure.Order))
+        // A process that tells the departure only after its start has found the group gone. It may start after the successor's arrival.
+        if (ofOwner.Exists(e => e.Kind == EventKind.AgentStarted && e.Order <= departure.Order))
             return new(OrderCause.NodeLost, WasHeld: false);
+        var said = ofOwner.FindAll(e => e.Order <= until);
         if (!said.Exists(e => IsLeaseEnd(e, failover.Group.Name)))
             return null;
         var hasRestarted = said.Exists(e => e.Kind == EventKind.AgentStarted);

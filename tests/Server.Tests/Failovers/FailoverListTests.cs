@@ -175,6 +175,22 @@ public sealed class FailoverListTests
         AssertBothList([.. history.Events, .. history.Facts], history.Topology, "host1 to host1: node-dead");
     }
 
+    [Theory]
+    [InlineData(62, OrderCause.NodeLost)]
+    [InlineData(30, OrderCause.Stopped)]
+    public void An_owner_whose_agent_starts_after_the_move_was_lost_unless_it_told_its_stop_before(long toldAtSecond, string cause)
+    {
+        var toldAtUs = toldAtSecond * 1_000_000;
+        ClusterEvent[] events =
+        [
+            Fact("lb1", Signal.Holds, SignalValue.Good, 1), Event("lb2", 1, []), Fact("lb2", Signal.Holds, SignalValue.Good, 60),
+            Event("lb1", 61_900_000, []) with { Kind = EventKind.AgentStarted },
+            Event("lb1", toldAtUs, PlayedFacts.Holds("lb1", "vip", false, 29_000_000, toldAtUs)),
+        ];
+
+        Assert.Equal(cause, Assert.Single(MemberFailovers.Of(events, Samples.Topology("web"))).Cause);
+    }
+
     [Fact]
     public void A_failed_resource_is_named_with_its_error_in_both_modes()
     {
