@@ -15,6 +15,9 @@ internal sealed class ChangeWait(SavedChange saved, TopologyPlan plan, CommandWa
 
     private string Stays => $"Revision {saved.Revision} stays in force.";
 
+    /// <value>Alerts are sent while the agents observe, so such a change does not wait for the take-over.</value>
+    private bool ChangesOnlyAlerts => plan.Changes.All(change => change.Pointer.Split('/') is ["", "alerts", ..]);
+
     /// <param name="named">What the command asks of a group, if anything.</param>
     public async Task UntilMetAsync(GroupGoal? named)
     {
@@ -31,10 +34,10 @@ internal sealed class ChangeWait(SavedChange saved, TopologyPlan plan, CommandWa
             throw new CliException(ExitCode.Failed, $"{Observed} {Stays}");
         var verdict = await JudgeAsync();
         saved.RememberFile(); // the revision stays, even if it misses its purpose
-        if (before.IsObserved)
-            Terminal.Note("Note: " + Observed);
-        else
+        if (!before.IsObserved)
             await UntilReachedAsync(new(before, plan, saved.Revision) { Named = named }, read);
+        else if (!ChangesOnlyAlerts)
+            Terminal.Note("Note: " + Observed);
 
         // A member that was silent has returned or left by now, and the change may have been undone meanwhile.
         if (verdict?.Result == ServiceResult.Unknown)

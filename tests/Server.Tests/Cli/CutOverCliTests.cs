@@ -43,6 +43,9 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             Assert.Contains(" is on a. The previous software runs the cluster", status, StringComparison.Ordinal);
             Assert.DoesNotMatch("(?i)quorum|stopped", status);
             Assert.Contains("Only a portal records", cluster.Agents.Command(1, "get failovers"), StringComparison.Ordinal);
+            var added = await _user.RunAsync(0, ["add", "webhook", "http://127.0.0.1/alerts"]);
+            Assert.DoesNotContain("until the take-over", added.Errors, StringComparison.Ordinal);
+            await _user.OkAsync("remove", "webhook", "127.0.0.1");
 
             Assert.Contains("runs on a.", await _user.OkAsync("take-over", "--allow", "none"), StringComparison.Ordinal);
             await cluster.UntilAsync(s => RealCluster.Runs(s, "a", s.Topology.Groups[0].Name), "a runs the group");
